@@ -71,8 +71,8 @@ class OtlpTest {
         until("the warning ends", () -> !warnings().contains("otlp-failed"));
         assertThat(lab.lab().lastLines(1, 1_000).toString()).doesNotContain(CREDENTIALS);
         until(
-            "the ended warning is zero",
-            () -> received("weft_warning{code=\"otlp-failed\"}").contains("} 0 "));
+            "the ended warning is stale",
+            () -> received("weft_warning{code=\"otlp-failed\"}").contains("} NaN "));
         exportsThroughAProxyOrAroundIt();
       } finally {
         receiver.destroyForcibly().waitFor();
@@ -110,7 +110,7 @@ class OtlpTest {
     Process squid = startSquid();
     try {
       restartWithProxy("collector.test", "wrong", "refused");
-      assertThat(received("weft_warning{code=\"otlp-config\"}")).as("at exit").contains("} 0 ");
+      assertThat(received("weft_warning{code=\"otlp-config\"}")).as("at exit").contains("} NaN ");
       awaitFailure("HTTP status 403");
       assertThat(warnings())
           .contains("https://collector.test:8428/opentelemetry/v1/metrics", "proxy 127.0.0.1:3128")

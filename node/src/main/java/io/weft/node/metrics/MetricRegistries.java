@@ -57,7 +57,7 @@ public final class MetricRegistries {
     return page;
   }
 
-  /** Sets a gauge for the export alone. Its series drop to zero before they end. */
+  /** Sets a gauge for the export alone. Its series are marked as stale before they end. */
   void exportState(String name, String help, Map<Tags, Number> rows) {
     if (exporter != null) {
       exporter.state(name, help, rows);

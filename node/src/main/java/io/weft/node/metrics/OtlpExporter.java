@@ -50,7 +50,7 @@ final class OtlpExporter {
 
   private void send(byte[] metrics) {
     beforeRequest.run();
-    failure = client.send(metrics);
+    failure = client.send(states.isEmpty() ? metrics : StaleMarkers.add(metrics, states.keySet()));
     if (failure.isEmpty()) {
       deliveredNanos = System.nanoTime();
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * A gauge for OTLP whose series drop to zero before they end. A push cannot mark a series as stale,
- * so a receiver would otherwise report its last value for minutes.
+ * A gauge for OTLP whose series are exported with {@link StaleMarkers} before they end. A receiver
+ * would otherwise report their last value for minutes.
  */
 final class StateGauge {
   /** One export may already be in flight with the old value. */
@@ -33,7 +33,8 @@ final class StateGauge {
     ends.values().removeIf(end -> end <= now);
     gauge.register(
         ends.keySet().stream()
-            .<MultiGauge.Row<?>>map(tags -> MultiGauge.Row.of(tags, current.getOrDefault(tags, 0)))
+            .<MultiGauge.Row<?>>map(
+                tags -> MultiGauge.Row.of(tags, current.getOrDefault(tags, StaleMarkers.ENDED)))
             .toList(),
         true);
   }

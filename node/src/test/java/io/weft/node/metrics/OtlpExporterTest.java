@@ -229,6 +229,19 @@ class OtlpExporterTest {
   }
 
   @Test
+  void anEndedStateIsMarkedAsHavingNoValue() throws Exception {
+    var exporter = new OtlpExporter(settings(""), new CompositeMeterRegistry());
+    exporter.state("weft.warning", "", Map.of(Tags.of("code", "isolated"), 1));
+    exporter.start(() -> {}).close();
+    UnknownFieldSet point = UnknownFieldSet.parseFrom(requests.take().body());
+    for (int field : new int[] {1, 2, 2, 5, 1}) { // resource, scope, metrics, gauge, data_points
+      point = UnknownFieldSet.parseFrom(point.getField(field).getLengthDelimitedList().getFirst());
+    }
+    assertThat(point.getField(4).getFixed64List()).as("as_double").containsExactly(0L);
+    assertThat(point.getField(8).getVarintList()).as("NO_RECORDED_VALUE").containsExactly(1L);
+  }
+
+  @Test
   void anEndedStateIsZeroUntilThatIsDelivered() {
     var meters = new SimpleMeterRegistry();
     var exports = new AtomicLong();
