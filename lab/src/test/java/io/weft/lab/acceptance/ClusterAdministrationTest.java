@@ -18,11 +18,15 @@ final class ClusterAdministrationTest {
       Host voter = hosts.host(1);
       Host admin = hosts.host(2);
       Host worker = hosts.host(3);
-      String up = voter.sh("weft up --set maxFeatureLevel=5").strip();
-      assertThat(up.lines().filter(line -> line.contains("--token")))
+      String up = voter.sh("weft up --set maxFeatureLevel=5 2>/run/up.notes").strip();
+      assertThat(up.lines().filter(line -> line.contains("weft up")))
           .containsExactly(up.lines().toList().getLast());
       admin.sh(up.lines().toList().getLast());
-      worker.sh(up.lines().filter(line -> line.contains("WEFT_TOKEN=")).findAny().orElseThrow());
+      worker.sh(voter.sh("grep WEFT_TOKEN= /run/up.notes"));
+      voter.sh("weft token revoke " + up.substring(up.lastIndexOf(' ') + 1));
+      assertThat(voter.client().tokens().tokens())
+          .hasSize(2)
+          .allMatch(token -> token.state().equals("revoked"));
       assertThat(admin.client().status().role()).isEqualTo("admin");
       assertThat(worker.client().status().role()).isEqualTo("worker");
 

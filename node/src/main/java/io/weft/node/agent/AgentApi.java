@@ -73,7 +73,9 @@ public record AgentApi(
               TopologyResource.class, a -> new TopologyResource(a.calls, a.diagnostics.config())),
           new Resource<>(HostResource.class, a -> new HostResource(a.calls, a.purge)),
           new Resource<>(ApprovalResource.class, a -> new ApprovalResource(a.calls)),
-          new Resource<>(TokenResource.class, a -> new TokenResource(a.calls)),
+          new Resource<>(
+              TokenResource.class,
+              a -> new TokenResource(a.calls, a.diagnostics.config().config().dataDir())),
           new Resource<>(VoterResource.class, a -> new VoterResource(a.calls, a.options, a.engine)),
           new Resource<>(KeyResource.class, a -> new KeyResource(a.calls)),
           new Resource<>(

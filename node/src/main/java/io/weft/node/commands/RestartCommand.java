@@ -61,11 +61,12 @@ public final class RestartCommand implements Callable<Integer> {
           ErrorKind.USAGE, "--hold-level and --release-level are mutually exclusive");
     }
     LevelHold hold = holdLevel ? LevelHold.HOLD : releaseLevel ? LevelHold.RELEASE : LevelHold.KEEP;
-    StatusView status =
+    Optional<StatusView> status =
         HostRestart.run(host, new Daemon(program.agentPrefix(), host), hold, output::note);
     String upgrade =
-        StatusTable.upgrade(status)
-            .or(() -> Optional.of("held at level " + status.featureLevel()).filter(_ -> holdLevel))
+        status
+            .flatMap(StatusTable::upgrade)
+            .or(() -> status.filter(_ -> holdLevel).map(s -> "held at level " + s.featureLevel()))
             .map(state -> "Upgrade: " + state + "\n")
             .orElse("");
     output.print(Map.of("changed", true), () -> "The agent has restarted\n" + upgrade);

@@ -112,6 +112,9 @@ public final class UpCommand implements Callable<Integer> {
                   Objects.requireNonNullElse(timeout, Duration.ofMinutes(2)));
       output.print(
           up, () -> text(up, host.effective().config().admin(), supervisor instanceof Daemon));
+      if (output.isForPeople()) {
+        printJoinCommands(up);
+      }
     } catch (ApiException e) {
       if (!(supervisor instanceof Foreground agent && agent.isRunning())) {
         throw e;
@@ -166,17 +169,27 @@ public final class UpCommand implements Callable<Integer> {
       text.append(
           "\nStart containers with:\n  docker run --network %s IMAGE\n".formatted(up.network()));
     }
+    return text.toString();
+  }
+
+  /** Scripts take the one join command on standard output, or the last line of both streams. */
+  private void printJoinCommands(UpView up) {
     if (up.workerJoinCommand() != null) {
-      text.append(
-          "\nTo add a worker, which only runs containers, run this on it:\n  %s\n"
-              .formatted(up.workerJoinCommand()));
+      output
+          .err()
+          .printf(
+              "%nTo add a worker, which only runs containers, run this on it:%n  %s%n",
+              up.workerJoinCommand())
+          .flush();
     }
     if (up.joinCommand() != null) {
-      text.append("\nThe token below admits admins, which can change the whole cluster.");
-      text.append(
-          "\nTo add a host, run this on it before %s:\n  %s\n"
-              .formatted(up.tokenExpires(), up.joinCommand()));
+      output
+          .out()
+          .printf("%nThe token below admits admins, which can change the whole cluster.%n")
+          .printf(
+              "To add a host, run this on it before %s:%n  %s%n",
+              up.tokenExpires(), up.joinCommand())
+          .flush();
     }
-    return text.toString();
   }
 }

@@ -51,11 +51,11 @@ public final class HostRestart {
   }
 
   /**
-   * Returns the new agent's status once it serves DNS.
+   * Returns once the new agent serves DNS, with its status unless it is too busy to give one.
    *
    * @param background starts an agent that systemd does not manage
    */
-  public static StatusView run(
+  public static Optional<StatusView> run(
       HostConfig given, Supervisor background, LevelHold hold, Consumer<String> notes)
       throws IOException, InterruptedException {
     HostDown.requireAccess(given);
@@ -96,15 +96,23 @@ public final class HostRestart {
     return HostConfig.load(file, flags);
   }
 
-  private StatusView restart(Supervisor supervisor, LevelHold hold)
+  private Optional<StatusView> restart(Supervisor supervisor, LevelHold hold)
       throws IOException, InterruptedException {
     if (hold != LevelHold.KEEP) { // a plain restart must also replace an agent that hangs
       hold.save(config, agent.status().featureLevel());
     }
     restart(supervisor);
-    StatusView status = agent.status();
+    StatusView status;
+    try {
+      status = agent.status();
+    } catch (ApiException e) {
+      if (hold == LevelHold.KEEP) {
+        return Optional.empty();
+      }
+      throw e;
+    }
     hold.verify(status);
-    return status;
+    return Optional.of(status);
   }
 
   private void restart(Supervisor supervisor) throws IOException, InterruptedException {

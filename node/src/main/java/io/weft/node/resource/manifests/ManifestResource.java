@@ -5,6 +5,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.internal.ApplyRequest;
 import io.weft.node.api.internal.ApplyView;
+import io.weft.node.api.internal.EffectsView;
 import io.weft.node.api.internal.ManifestFile;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Route;
@@ -39,6 +40,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Serves {@code weft apply}, {@code diff} and {@code export}. */
 public final class ManifestResource {
@@ -125,9 +127,19 @@ public final class ManifestResource {
         manifest.resources().size() - changed,
         warnings.list(owner, hostNames(), unmanaged),
         unmanaged.stream().map(ResourceId::toString).toList(),
-        Boolean.TRUE.equals(request.dryRun())
-            ? new EffectResource(calls).beforeWrite(manifest.resources())
-            : new EffectResource(calls).afterWrite(manifest.resources()));
+        effects(
+            manifest.resources(),
+            !Boolean.TRUE.equals(request.dryRun()) && !differences.isEmpty()));
+  }
+
+  /** Null if the agent is too busy to count, which must not fail a committed write. */
+  private @Nullable EffectsView effects(List<Resource> resources, boolean written) {
+    try {
+      EffectResource effects = new EffectResource(calls);
+      return written ? effects.afterWrite(resources) : effects.beforeWrite(resources);
+    } catch (ApiException _) {
+      return null;
+    }
   }
 
   private Inventory inventory() {

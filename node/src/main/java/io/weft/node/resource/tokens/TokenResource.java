@@ -9,6 +9,7 @@ import io.weft.node.api.view.TokenView;
 import io.weft.node.api.view.TokensView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Grants;
+import io.weft.node.datadir.HostFiles;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
 import io.weft.overlay.registry.Blob;
@@ -17,9 +18,14 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.security.token.JoinToken;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves join tokens. */
@@ -28,9 +34,11 @@ public final class TokenResource {
 
   private final SecureRandom random = new SecureRandom();
   private final CoreClient calls;
+  private final Path dataDir;
 
-  public TokenResource(CoreClient calls) {
+  public TokenResource(CoreClient calls, Path dataDir) {
     this.calls = calls;
+    this.dataDir = dataDir;
   }
 
   @Route(
@@ -78,9 +86,32 @@ public final class TokenResource {
     if (!id.matches("[a-z0-9]{" + JoinToken.ID_CHARACTERS + "}")) {
       throw new ApiException(ErrorKind.USAGE, "invalid token ID: use one from 'weft token ls'");
     }
+    // A script that revokes the token of "weft up" means to close the cluster to all hosts.
+    Optional<String> twin =
+        savedId(HostFiles.JOIN_TOKEN)
+            .filter(id::equals)
+            .flatMap(_ -> savedId(HostFiles.WORKER_TOKEN))
+            .filter(
+                other ->
+                    calls.registry(RegistryView::tokens).stream()
+                        .anyMatch(token -> token.id().equals(other)));
+    return twin.isEmpty() ? revoke(id) : revoke(twin.get()).thenCompose(_ -> revoke(id));
+  }
+
+  private CompletableFuture<TokenStatusView> revoke(String id) {
     return calls
         .submit(new TokenCommands.RevokeToken(id))
         .thenApply(answer -> status(((CommandResult.TokenAnswer) answer).token()));
+  }
+
+  /** The ID of a token that {@code weft up} saved on this host. */
+  private Optional<String> savedId(String file) {
+    try {
+      String token = Files.readString(dataDir.resolve(file), StandardCharsets.ISO_8859_1);
+      return Optional.of(token.strip().split("[.]", 2)[0]);
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
   private static TokenStatusView status(Token token) {
