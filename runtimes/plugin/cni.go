@@ -33,12 +33,19 @@ func runCNI(c *call) (int, *failure) {
 			return 0, f
 		}
 	}
-	if c.command == "ADD" && string(c.config["labels"]) != "false" {
-		if caller := findPodman(); caller != nil {
-			c.config["weft.podman"] = caller.describe(c.containerID)
-			c.input, _ = json.Marshal(c.config)
-		}
+	labels := string(c.config["labels"])
+	if c.command != "ADD" || labels == "false" || strings.Contains(c.args, "K8S_POD_NAMESPACE=") {
+		return forward(c)
 	}
+	caller := findPodman()
+	if caller == nil || !isPodmanID(c.containerID) {
+		return forward(c)
+	}
+	if labels == "" {
+		return caller.forwardThenReport(c, c.containerID)
+	}
+	c.config["weft.podman"] = caller.describe(c.containerID)
+	c.input, _ = json.Marshal(c.config)
 	return forward(c)
 }
 

@@ -39,6 +39,8 @@ func main() {
 	case name == "loopback" || name == "portmap":
 		f = fail(codeIOFailure, "cannot run Weft's copy of %s: %v; restart this node's Weft pod, or install the standard CNI plugins",
 			name, execBundled(name))
+	case c.protocol == netavark && c.command == reportCommand && len(os.Args) > 7:
+		reportLabels(os.Args[2:])
 	case c.protocol == cni:
 		status, f = runCNI(c)
 	default:

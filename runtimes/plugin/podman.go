@@ -28,12 +28,19 @@ type podmanSpec struct {
 	Labels        map[string]string `json:"labels,omitempty"`
 	ImageLabels   map[string]string `json:"imageLabels"`
 	Error         string            `json:"error,omitempty"`
+	// Unsupported means that no retry can succeed. Labels are then those of the command line.
+	Unsupported bool `json:"unsupported,omitempty"`
 }
 
 // podman is the process on whose behalf the plugin runs.
 type podman struct {
-	executable string
-	flags      []string
+	executable  string
+	commandLine []string
+}
+
+// isPodmanID is false for the containers of "podman build", which are not in podman's store.
+func isPodmanID(container string) bool {
+	return len(container) == 64 && strings.Trim(container, "0123456789abcdef") == ""
 }
 
 // findPodman looks at the parent, which is podman for CNI, and at its parent, which is for netavark.
@@ -42,7 +49,7 @@ func findPodman() *podman {
 	for i := 0; i < 2; i++ {
 		executable := "/proc/" + pid + "/exe"
 		if target, err := os.Readlink(executable); err == nil && strings.HasPrefix(filepath.Base(target), "podman") {
-			return &podman{executable, globalFlags(strings.Split(readOrEmpty("/proc/"+pid+"/cmdline"), "\x00")[1:])}
+			return &podman{executable, strings.Split(readOrEmpty("/proc/"+pid+"/cmdline"), "\x00")}
 		}
 		_, parent, _ := strings.Cut(readOrEmpty("/proc/"+pid+"/status"), "\nPPid:\t")
 		pid, _, _ = strings.Cut(parent, "\n")
@@ -50,9 +57,10 @@ func findPodman() *podman {
 	return nil
 }
 
-// globalFlags returns the flags before the subcommand, such as --root, which locate podman's store.
-func globalFlags(words []string) []string {
-	var flags []string
+// globalFlags returns the flags before the subcommand, such as --root, which locate podman's store,
+// and the remaining words.
+func (p *podman) globalFlags() (flags, words []string) {
+	words = p.commandLine[1:]
 	for len(words) > 1 && strings.HasPrefix(words[0], "-") {
 		name, _, inline := strings.Cut(words[0], "=")
 		length := 2
@@ -64,16 +72,52 @@ func globalFlags(words []string) []string {
 		}
 		words = words[length:]
 	}
-	return flags
+	return flags, words
+}
+
+// typedLabels returns the labels of a "podman run" command. The flags end at the image's name.
+func typedLabels(words []string) map[string]string {
+	if len(words) > 0 && words[0] == "container" {
+		words = words[1:]
+	}
+	if len(words) == 0 || words[0] != "run" {
+		return nil
+	}
+	const switches = " --rm --detach --interactive --tty --init --privileged --read-only --replace --quiet "
+	labels := map[string]string{}
+	for words = words[1:]; len(words) > 1 && strings.HasPrefix(words[0], "-"); words = words[1:] {
+		name, value, inline := strings.Cut(words[0], "=")
+		isSwitch := strings.Trim(name[1:], "ditqP") == "" || strings.Contains(switches, " "+name+" ")
+		if !inline && !isSwitch && !strings.HasPrefix(words[1], "-") {
+			words = words[1:]
+			value = words[0]
+		}
+		if key, text, _ := strings.Cut(value, "="); key != "" && (name == "--label" || name == "-l") {
+			labels[key] = text
+		}
+	}
+	return labels
+}
+
+// unreadable describes a container for which "podman generate spec" failed.
+func (p *podman) unreadable(cause error) podmanSpec {
+	spec := podmanSpec{Error: "'podman generate spec' failed: " + cause.Error()}
+	_, words := p.globalFlags()
+	tooOld := strings.Contains(spec.Error, "unknown flag") || strings.Contains(spec.Error, "unrecognized command")
+	otherStore := strings.Contains(spec.Error, "could not find a pod or container") && strings.Contains(strings.Join(words, " "), " --root")
+	if tooOld || otherStore {
+		spec.Unsupported, spec.Labels, spec.ImageLabels = true, typedLabels(words), map[string]string{}
+	}
+	return spec
 }
 
 // describe reads a container from podman's store. "podman inspect" would wait for this very call.
 func (p *podman) describe(container string) json.RawMessage {
 	var spec podmanSpec
 	if p == nil {
-		spec.Error = "the plugin found no podman among its parent processes"
+		spec = podmanSpec{Error: "the plugin found no podman among its parent processes", Unsupported: true}
 	} else if err := p.read(&spec, "generate", "spec", "--compact", "--", container); err != nil {
-		spec = podmanSpec{Error: "'podman generate spec' failed: " + err.Error()}
+		spec = p.unreadable(err)
 	} else if spec.Labels["weft.ingress-bandwidth"]+spec.Labels["weft.egress-bandwidth"] != "" {
 		// Without an answer, the agent takes these labels for the image's, which cannot lift a limit.
 		var labels map[string]string
@@ -94,13 +138,20 @@ func (p *podman) describe(container string) json.RawMessage {
 func (p *podman) read(into any, arguments ...string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), podmanTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, p.executable, append(append([]string{}, p.flags...), arguments...)...)
+	flags, _ := p.globalFlags()
+	command := exec.CommandContext(ctx, p.executable, append(flags, arguments...)...)
 	command.Env = append(os.Environ(), "PATH="+strings.TrimPrefix(os.Getenv("PATH")+":/usr/sbin:/usr/bin:/sbin:/bin", ":"))
 	output, err := command.Output()
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("no response in %v", podmanTimeout)
+	}
 	var exit *exec.ExitError
 	if errors.As(err, &exit) && len(exit.Stderr) > 0 {
 		message := bytes.TrimSpace(exit.Stderr)
-		return fmt.Errorf("%.200s", message[bytes.LastIndexByte(message, '\n')+1:])
+		// Warnings may precede podman's error, and a hint may follow it.
+		message = message[bytes.LastIndex(message, []byte("\nError: "))+1:]
+		line, _, _ := bytes.Cut(message, []byte("\n"))
+		return fmt.Errorf("%.200s", line)
 	}
 	if err != nil {
 		return err

@@ -36,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Attaches and releases the containers of both plugins. */
@@ -74,6 +75,7 @@ record Containers(CoreClient calls, DnsService dns, UnpublishedLabels unpublishe
     Owner owner = request.owner();
     List<IpAddress> ips = wanted(request.ips());
     checkMac(request, ips);
+    checkLabelsAreKnown(request);
     withNamespace(request.netns(), _ -> true);
     if (find(owner).isPresent()) {
       checkInterfaceIsFree(request);
@@ -85,6 +87,41 @@ record Containers(CoreClient calls, DnsService dns, UnpublishedLabels unpublishe
       checkInterfaceIsFree(request); // to report the specific code
       throw e;
     }
+  }
+
+  /**
+   * Refuses a container that a policy might miss. netavark networks count labels by default, so
+   * they keep working with a podman that can never supply them.
+   */
+  private void checkLabelsAreKnown(Request request) {
+    PodmanLabels own = request.podmanLabels();
+    String network = request.network().name();
+    boolean exempt = own.unsupported() && request.owner().runtime() == Owner.Kind.NETAVARK;
+    if (own.count()
+        && !own.error().isEmpty()
+        && !exempt
+        && !calls.policies(core -> core.policies().in(network)).isEmpty()) {
+      throw new PluginException(
+          Code.TRY_AGAIN,
+          "network %s has policies, but the container's labels cannot be read: %s; %s"
+              .formatted(
+                  network,
+                  own.error(),
+                  own.unsupported()
+                      ? PodmanLabels.REMEDY
+                      : "start it again, or set the network option labels=false"));
+    }
+  }
+
+  /** Keeps labels that do not count, which the plugin reads after the container has started. */
+  void noteIgnoredLabels(Owner owner, PodmanSpec spec) {
+    find(owner)
+        .map(LocalEndpoint::record)
+        .ifPresent(
+            record ->
+                unpublished.add(
+                    record,
+                    PodmanLabels.of(spec, new TreeMap<>(record.labels()), Optional.empty())));
   }
 
   private static void checkInterfaceIsFree(Request request) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One run of the plugin executable. It arrives as these fields in order, separated by NUL.
  *
  * @param protocol {@code cni} or {@code netavark}
- * @param args CNI_ARGS; for netavark's setup, a {@link PodmanSpec}
+ * @param args CNI_ARGS; for netavark's setup and for {@code report-labels}, a {@link PodmanSpec}
  * @param input the standard input
  */
 record PluginCall(

@@ -19,9 +19,13 @@ import java.util.TreeMap;
  *
  * @param all the labels that the container has if its own count
  * @param error why its own labels are unknown, or ""
+ * @param unsupported whether the error is permanent; its own labels are then its command line's
  */
-record PodmanLabels(SortedMap<String, String> all, boolean count, String error) {
-  static final PodmanLabels NONE = new PodmanLabels(new TreeMap<>(), false, "");
+record PodmanLabels(
+    SortedMap<String, String> all, boolean count, String error, boolean unsupported) {
+  static final PodmanLabels NONE = new PodmanLabels(new TreeMap<>(), false, "", false);
+  static final String REMEDY =
+      "use podman 4.3 or later, put flags such as --root before its subcommand and restart the container, or set the network option labels=false";
 
   /**
    * Combines the labels. The configured ones win, so that no image escapes a network's policy,
@@ -42,7 +46,7 @@ record PodmanLabels(SortedMap<String, String> all, boolean count, String error) 
                 all.put(key, value);
               }
             });
-    return new PodmanLabels(all, option.isPresent(), spec.error());
+    return new PodmanLabels(all, option.isPresent(), spec.error(), spec.unsupported());
   }
 
   /** The configured labels, and as many of the container's own as fit. */

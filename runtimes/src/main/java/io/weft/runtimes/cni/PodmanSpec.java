@@ -27,6 +27,10 @@ record PodmanSpec(JsonNode json) {
     return json.path("error").asText("");
   }
 
+  boolean unsupported() {
+    return json.path("unsupported").asBoolean();
+  }
+
   /** All its labels. podman merges in the image's, which must not lift a bandwidth limit. */
   SortedMap<String, String> labels() {
     SortedMap<String, String> labels = new TreeMap<>();

@@ -4,6 +4,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.input.InputText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -78,6 +79,12 @@ public final class RuntimePlugins implements RuntimeAdapter {
   private String dispatch(PluginCall call) {
     Containers containers =
         new Containers(agent().calls(), agent().dns(), Objects.requireNonNull(labels));
+    if (call.command().equals("report-labels")) {
+      Owner.Kind kind = call.protocol().equals("netavark") ? Owner.Kind.NETAVARK : Owner.Kind.CNI;
+      containers.noteIgnoredLabels(
+          new Owner(kind, call.containerId(), call.ifName()), PodmanSpec.parse(call.args()));
+      return PluginCall.success(null);
+    }
     String response =
         call.protocol().equals("netavark")
             ? NetavarkPlugin.run(containers, hosts(), call)

@@ -85,7 +85,7 @@ final class UnpublishedLabels {
     try {
       return PluginCall.JSON.readValue(file.toFile(), PodmanLabels.class);
     } catch (IOException _) {
-      return new PodmanLabels(PodmanLabels.NONE.all(), false, file + " is damaged");
+      return new PodmanLabels(PodmanLabels.NONE.all(), false, file + " is damaged", false);
     }
   }
 
@@ -108,21 +108,23 @@ final class UnpublishedLabels {
     if (labels == null) {
       return Optional.empty();
     }
+    String network = endpoint.networkName();
+    List<Service> local =
+        services.stream().filter(service -> service.network().equals(network)).toList();
     if (!labels.error().isEmpty()) {
+      if (local.isEmpty() && policies.in(network).ids().findAny().isEmpty()) {
+        return Optional.empty();
+      }
       return Optional.of(
           Problem.warn(
               PROBLEM,
               InputText.excerpt(
-                  "cannot read the labels of container %s, so no policy or service selects it by them: %s"
+                  "cannot read the labels of container %s, so a policy or service may miss it: %s"
                       .formatted(record.name(), labels.error())),
-              "put flags such as --root before podman's subcommand and restart the container, or set the network option labels=false"));
+              PodmanLabels.REMEDY));
     }
-    String network = endpoint.networkName();
     return labels
-        .missed(
-            record.labels(),
-            policies.in(network),
-            services.stream().filter(service -> service.network().equals(network)).toList())
+        .missed(record.labels(), policies.in(network), local)
         .map(
             key ->
                 Problem.warn(
