@@ -53,7 +53,7 @@ final class BaseChains {
    */
   static Ruleset render(Table table, Layout layout, boolean owned, boolean gatewaysMarked) {
     BaseChains chains = new BaseChains(table, layout, owned);
-    if (table.isBridge() && (owned ? layout.held() : layout.needsTables())) {
+    if (table.isBridge() && (owned || layout.needsTables())) {
       chains.bridge();
     } else if (!table.isBridge()) {
       chains.setZones();

@@ -1,5 +1,6 @@
 package io.weft.hostnet.policy;
 
+import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.SetElement;
@@ -61,9 +62,10 @@ final class DockerGateways {
    * The ports of {@link #BRIDGE} whose containers are known.
    *
    * @param foreign those of containers on no Weft network
+   * @param otherBridges the addresses of the host's other bridges, whose ports have similar names
    */
-  record Ports(Map<String, String> byWeftPort, Set<String> foreign) {
-    static final Ports NONE = new Ports(Map.of(), Set.of());
+  record Ports(Map<String, String> byWeftPort, Set<String> foreign, Set<MacAddress> otherBridges) {
+    static final Ports NONE = new Ports(Map.of(), Set.of(), Set.of());
   }
 
   private final Kernel host;
@@ -140,9 +142,19 @@ final class DockerGateways {
       if (now.values().stream().anyMatch(l -> DeviceNames.isPort(l.name()) && l.peer() == null)) {
         foreign.retainAll(listed.foreign());
       }
-      listed = new Ports(Map.copyOf(gatewayOf), foreign);
+      listed = new Ports(Map.copyOf(gatewayOf), foreign, otherBridges(now));
     }
     return listed;
+  }
+
+  private static Set<MacAddress> otherBridges(Map<String, LinkState> links) {
+    Set<MacAddress> found = new HashSet<>();
+    links.values().stream()
+        .filter(link -> link.kind().equals(LinkState.BRIDGE))
+        .flatMap(link -> Stream.ofNullable(link.mac()))
+        .forEach(found::add);
+    Optional.ofNullable(links.get(BRIDGE)).map(LinkState::mac).ifPresent(found::remove);
+    return found;
   }
 
   boolean isBridge(InetAddress ip) {

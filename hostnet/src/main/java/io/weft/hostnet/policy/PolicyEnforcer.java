@@ -92,7 +92,8 @@ public final class PolicyEnforcer {
     if (!report.damage().isEmpty()) {
       repairListener.run();
     }
-    if (onHost != null && !onHost.tables().ownedIsInherited()) {
+    // After a rollback, 0.1.0 would never stop the holder.
+    if (onHost != null && active && !onHost.tables().ownedIsInherited()) {
       holder().resume();
     }
     if (onHost == null || !active) {

@@ -98,15 +98,24 @@ final class PolicyTables {
     holder.stopPrevious();
     repaired |= commit(contents);
     adopted = true;
-    holder.keep(this, desired.held());
+    holder.keep(this, isHeld(desired));
     return repaired;
+  }
+
+  private boolean isHeld(Layout desired) {
+    return holder.scope() == TableHolder.Scope.POLICY ? desired.restricted() : desired.held();
   }
 
   private void render(Layout desired, boolean gatewaysMarked) {
     plain.forEach(
         copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, false, gatewaysMarked));
-    owned.forEach(
-        copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, true, gatewaysMarked));
+    for (Copy copy : owned) {
+      Table table = copy.rules.table();
+      copy.rules =
+          table.isBridge() && !isHeld(desired)
+              ? new Ruleset(table)
+              : BaseChains.render(table, desired, true, gatewaysMarked);
+    }
   }
 
   /** Writes changed elements under the current rules, and returns whether it repaired a table. */

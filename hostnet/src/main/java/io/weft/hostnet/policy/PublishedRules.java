@@ -75,6 +75,9 @@ final class PublishedRules {
   void onDockerBridge(String output) {
     String chain = "published";
     rules.rule(output).has(MARK, INBOUND, INBOUND).outByName(DOCKER_PORT).jump(chain);
+    // Elsewhere the mark is the host's own. Matching the bridge's name would need nft_meta_bridge,
+    // and listing the other bridges keeps a new docker_gwbridge closed.
+    rules.rule(chain).in(NamedSet.of(PublishedSets.OTHER_BRIDGES, Field.SOURCE_MAC)).accept();
     rules.rule(chain).in(NamedSet.of(PublishedSets.OPEN, OIFNAME)).accept();
     // A new port stays closed until its container's policies are known.
     rules.rule(chain).notIn(NamedSet.of(PublishedSets.FILTERED, OIFNAME)).drop();

@@ -28,6 +28,9 @@ final class PublishedSets {
   /** The ports of Docker's bridge whose containers are known not to be filtered. */
   static final String OPEN = PREFIX + "open";
 
+  /** The MAC addresses of the bridges other than Docker's gateway bridge. */
+  static final String OTHER_BRIDGES = PREFIX + "other-bridges";
+
   /** The ports of filtered containers on Docker's bridge, and their addresses behind a gateway. */
   static final String FILTERED = PREFIX + "filtered";
 
@@ -149,6 +152,7 @@ final class PublishedSets {
         }
       }
     }
+    docker.otherBridges().forEach(mac -> found.add(SetElement.of(OTHER_BRIDGES, mac.octets())));
     closed.addAll(unplanned.values());
     open.removeAll(closed);
     open.forEach(device -> found.add(SetElement.of(OPEN, SetElement.device(device))));

@@ -2,17 +2,23 @@ package io.weft.hostnet.managers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.hostnet.policy.KernelSupport;
+import io.weft.hostnet.policy.PolicyEnforcer;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.AddressExpiry;
+import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DriverChoice;
 import io.weft.vxlan.driver.TwoHosts;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
+import io.weft.vxlan.kernel.Namespaces;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +35,32 @@ class AddressFenceTest {
       assertAfterRestart(hosts, AddressExpiry.INHERITED, true);
       assertAfterRestart(hosts, new AddressExpiry(now), false);
       assertAfterRestart(hosts, AddressExpiry.NEVER, true);
+    }
+  }
+
+  @Test
+  void nothingIsHeldWhileTheHostMayReturnToTheFirstRelease() throws Exception {
+    DesiredState desired =
+        DesiredState.empty(InetAddress.getLoopbackAddress()).withExpiry(new AddressExpiry(1));
+    try (NetworkNamespace host = Namespaces.create();
+        Kernel kernel = host.call(LinuxKernel::open)) {
+      PolicyEnforcer enforcer = host.call(() -> new PolicyEnforcer(kernel, KernelSupport::probe));
+      enforcer.holder().limitTo(TableHolder.Scope.ALWAYS);
+      AddressFence fence = new AddressFence(kernel.nftables(), enforcer.holder());
+      try {
+        for (boolean rollback : List.of(true, false)) {
+          DesiredState state = desired.withPolicy(new DesiredPolicy(1, List.of(), rollback, false));
+          host.run(
+              () -> {
+                fence.apply(state, ReconcileDepth.DRIFT);
+                enforcer.apply(state, ReconcileDepth.DRIFT);
+              });
+          String tables = Namespaces.sh(host, "nft list tables");
+          assertThat(tables.contains("-owned")).as(tables).isEqualTo(!rollback);
+        }
+      } finally {
+        host.run(TableHolder::stopAll);
+      }
     }
   }
 

@@ -12,12 +12,16 @@ import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.kernel.KernelChange;
+import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VethSpec;
+import io.weft.vxlan.kernel.VxlanFactory;
 import io.weft.vxlan.manager.ApplyFailure;
+import io.weft.vxlan.reconcile.Reconciler;
 import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +59,40 @@ class UnfilteredPortsTest {
     assertThat(UnfilteredPorts.withhold(kernel, plan, failed).networks().getFirst().ports())
         .as("its egress would be open")
         .isEmpty();
+  }
+
+  @Test
+  void aDisconnectedPortReturnsOnceItsRulesAreInstalled() {
+    LocalPort port = new LocalPort("0123456789abcdef", MacAddress.parse("02:00:00:00:00:01"));
+    DesiredNetwork network = new DesiredNetwork(7, 1400, List.of(port), List.of(), List.of());
+    DesiredState plan =
+        new DesiredState(InetAddress.getLoopbackAddress(), List.of(network), List.of());
+    ModelKernel kernel = new ModelKernel();
+    kernel.makeKnown(1, new ModelKernel());
+    kernel.change(
+        new KernelChange.CreateVeth(
+            new VethSpec(port.deviceName(), "", 1400, "eth0", port.mac(), 1)));
+    OpenPorts open = new OpenPorts(kernel);
+    Reconciler reconciler = new Reconciler(7943, false);
+    BiPredicate<DesiredPolicy, Boolean> connected =
+        (policy, installed) -> {
+          List<ApplyFailure> failures =
+              installed ? List.of() : List.of(new ApplyFailure(port.deviceName(), "no table"));
+          open.close(policy, failures);
+          reconciler.reconcile(
+              kernel, VxlanFactory.IN_PLACE, UnfilteredPorts.withhold(kernel, plan, failures));
+          LinkState link = kernel.link(port.deviceName()).orElseThrow();
+          return link.up() && network.bridgeName().equals(link.master());
+        };
+    DesiredPolicy isolated = isolating(port, PolicyDirection.INGRESS);
+
+    assertThat(connected.test(isolating(port), true)).isTrue();
+    assertThat(connected.test(isolating(port), false)).as("no policy selects it").isTrue();
+    assertThat(connected.test(isolated, false)).isFalse();
+    assertThat(connected.test(isolated, false)).as("the retry fails").isFalse();
+    assertThat(connected.test(isolated, true)).as("the retry succeeds").isTrue();
+    assertThat(connected.test(isolating(port), false)).as("its rules stay").isTrue();
+    assertThat(connected.test(isolated, false)).as("its old rules cover it").isTrue();
   }
 
   private static DesiredPolicy isolating(LocalPort port, PolicyDirection... directions) {

@@ -7,6 +7,7 @@ import io.weft.collect.PersistentMap;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.FilterNetwork;
@@ -183,6 +184,39 @@ class PublishedRulesTest {
     assertThat(admits(STRANGER)).isFalse();
     apply(network(false));
     assertThat(admits(STRANGER)).isTrue();
+  }
+
+  @Test
+  void theHostsOwnMarkDoesNotCloseAnotherBridge() throws Exception {
+    sh(
+        host,
+        """
+        ip link add docker0 up type bridge; ip address add 10.0.3.1/24 dev docker0
+        ip link add veth2 up master docker0 type veth peer eth2 netns %s
+        nft 'add table ip own; add chain ip own out { type filter hook output priority 0; }
+          add rule ip own out meta mark set 0x10'
+        """
+            .formatted(path(container)));
+    sh(container, "ip address add 10.0.3.2/24 dev eth2; ip link set eth2 up");
+    moveWeftInterface();
+    apply(network(true));
+    assertThat(pings(host, "10.0.3.2")).isTrue();
+    assertThat(pings(host, "10.0.2.2")).isFalse();
+    sh(host, "ip link set docker_gwbridge address 02:00:00:00:00:99");
+    sh(container, "ip neigh flush all");
+    assertThat(pings(host, "10.0.2.2")).as("a bridge that the agent has not seen").isFalse();
+  }
+
+  @Test
+  void aGatewayAloneOwnsNoTableIfOnlyPolicyMay() throws Exception {
+    filter.tables().holder().limitTo(TableHolder.Scope.POLICY);
+    FilterNetwork n = network(false);
+    var routed =
+        new FilterNetwork(1, true, List.of(), n.ports(), n.addresses(), n.gateway(), n.preserved());
+    apply(new DesiredPolicy(1, List.of(routed), false, false));
+    assertThat(sh(host, "nft list tables")).contains("weft-policy").doesNotContain("-owned");
+    apply(n);
+    assertThat(sh(host, "nft list tables")).contains("bridge weft-policy-owned");
   }
 
   @Test

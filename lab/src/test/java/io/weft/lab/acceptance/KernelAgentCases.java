@@ -155,6 +155,14 @@ final class KernelAgentCases extends KernelAgents {
   @Order(6)
   void noPlaintextLeavesAfterBothGuardsAreFlushedWithoutAnAgent_INV_SEC_1() throws Exception {
     Table held = TableHolder.copyOf(Table.inet("weft-guard"));
+    Files.writeString(lab.config(1), Files.readString(lab.config(1)) + "ownedTables: always\n");
+    lab.lab().kill(1);
+    lab.lab().start(1);
+    untilUp(1, "kernel");
+    lab.untilAllPing(List.of(first, second));
+    try (NetworkNamespace host = lab.hostNamespace(1)) {
+      AcceptanceLab.until("the guard has its owned copy", () -> host.call(held::hasRules));
+    }
     lab.lab().kill(1);
     try (NetworkNamespace host = lab.hostNamespace(1);
         NetworkNamespace wire = lab.wire();

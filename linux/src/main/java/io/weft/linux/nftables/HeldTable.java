@@ -22,6 +22,10 @@ public final class HeldTable {
   private Ruleset rules;
   private @Nullable Ruleset copy;
   private boolean wanted = true;
+  private boolean optional;
+
+  /** Whether {@link #copy} has the rules. */
+  private boolean copied;
 
   public HeldTable(Nftables nftables, Table table) {
     this.nftables = nftables;
@@ -37,9 +41,18 @@ public final class HeldTable {
     return this;
   }
 
+  /** Like {@link #heldBy}, but by default this table is never a host's only owned one. */
+  public HeldTable optionallyHeldBy(TableHolder next) {
+    optional = true;
+    return heldBy(next);
+  }
+
+  boolean isOptional() {
+    return optional;
+  }
+
   /** Sets whether the next {@link #apply} keeps an owned copy. */
   public void hold(boolean held) {
-    copy = held == wanted ? copy : null;
     wanted = held;
   }
 
@@ -81,20 +94,25 @@ public final class HeldTable {
     apply(table, _ -> {});
   }
 
-  /** Writes the owned copy of rules that were applied before the holder resumed. */
+  /** Writes the owned copy if the rules predate the holder's resumption, or its scope changed. */
   void resume() {
-    if (input != null) {
+    if (input != null && copyIsStale()) {
       write();
     }
+  }
+
+  private boolean copyIsStale() {
+    return copy == null || copied != (wanted && holder.admits(this));
   }
 
   private boolean write() {
     if (owned == null || !holder.resumed()) {
       return plain.apply(rules, contents, contents.takeChanges());
     }
-    if (copy == null) {
+    if (copy == null || copyIsStale()) {
       copy = new Ruleset(TableHolder.copyOf(table));
-      if (wanted) {
+      copied = wanted && holder.admits(this);
+      if (copied) {
         render.accept(copy);
         // The plain copy goes first, so that its counters, which outlive a restart, see the drops.
         copy.postponeHooks();

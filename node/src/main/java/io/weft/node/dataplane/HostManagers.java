@@ -7,6 +7,7 @@ import io.weft.hostnet.managers.ManagerChain;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.node.services.ContainerProxy;
 import io.weft.node.services.Ipv6Proxy;
 import io.weft.node.services.TrafficSampler;
@@ -25,6 +26,7 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.Manager;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,8 @@ public final class HostManagers implements AutoCloseable {
     driver = plane.kind();
     PolicyManager policy = new PolicyManager(kernel, enforcer, inputs);
     forwarding = new LinuxForwardingState(Path.of(settings.socket() + ".forwarding"));
+    String scope = settings.vxlan().ownedTables().toUpperCase(Locale.ROOT);
+    enforcer.holder().limitTo(TableHolder.Scope.valueOf(scope));
     ManagerChain chain =
         new ManagerChain(
             kernel,

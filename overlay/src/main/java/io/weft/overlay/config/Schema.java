@@ -92,6 +92,12 @@ final class Schema {
               0,
               10_000_000,
               "Broadcast and multicast frames per second that each endpoint may send. 0: no limit."),
+          key(
+              "ownedTables",
+              new Choice(List.of("auto", "always", "policy")),
+              "auto",
+              "Which nftables tables survive a firewall flush. auto: all, on a host with a policy or"
+                  + " a gateway. always: all, on any host. policy: only those that enforce policy."),
           new ConfigKey(
               "seeds",
               new Texts(SEED, MAX_SEEDS),

@@ -30,6 +30,7 @@ class SwarmSettingsTest {
           List.of(
               "driver",
               "floodLimit",
+              "ownedTables",
               "relay.workerMbits",
               "vxlan.port",
               "esp.crypto",

@@ -76,7 +76,7 @@ final class GuardTable {
   }
 
   void holdWith(TableHolder holder) {
-    table.heldBy(holder);
+    table.optionallyHeldBy(holder);
   }
 
   /** Removes both copies. Call it after the last VXLAN device is gone. */

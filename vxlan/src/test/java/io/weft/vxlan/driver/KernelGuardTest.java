@@ -6,7 +6,10 @@ import static io.weft.vxlan.kernel.Namespaces.sh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.linux.nftables.HeldTable;
 import io.weft.linux.nftables.LinuxNftables;
+import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableHolder;
 import io.weft.testing.PingFlood;
 import io.weft.vxlan.desired.DesiredState;
@@ -101,9 +104,45 @@ class KernelGuardTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(TableHolder.Scope.class)
+  void theScopeDecidesWhichTablesAreOwned(TableHolder.Scope scope) throws Exception {
+    try (TwoHosts hosts = new TwoHosts(false);
+        LinuxNftables socket = new LinuxNftables(hosts.two.namespace::run)) {
+      TwoHosts.Host host = start(hosts);
+      TableHolder holder = new TableHolder(socket);
+      holder.limitTo(scope);
+      host.plane().holdGuardsWith(holder);
+      HeldTable gateway = new HeldTable(socket, Table.inet("weft-access")).heldBy(holder);
+      try {
+        for (boolean routed : List.of(false, true, false)) {
+          host.namespace.run(
+              () -> {
+                gateway.apply(true, rules -> rules.chain("input", TableChange.INPUT, 0));
+                if (!routed) {
+                  gateway.remove();
+                }
+                holder.resume();
+              });
+          String tables = sh(host.namespace, "nft list tables");
+          boolean others = routed && scope != TableHolder.Scope.POLICY;
+          assertThat(tables.contains("weft-access-owned")).as(tables).isEqualTo(others);
+          if (others || scope == TableHolder.Scope.ALWAYS) {
+            assertThat(tables).contains("weft-guard-owned");
+          } else {
+            assertThat(tables).doesNotContain("-owned");
+          }
+        }
+      } finally {
+        host.namespace.run(TableHolder::stopAll);
+      }
+    }
+  }
+
   private static LinuxNftables hold(TwoHosts.Host host) {
     LinuxNftables socket = new LinuxNftables(host.namespace::run);
     TableHolder holder = new TableHolder(socket);
+    holder.limitTo(TableHolder.Scope.ALWAYS);
     host.plane().holdGuardsWith(holder);
     host.namespace.run(holder::resume);
     return socket;
