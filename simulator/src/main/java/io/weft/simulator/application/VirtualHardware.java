@@ -1,6 +1,7 @@
 package io.weft.simulator.application;
 
 import io.weft.simulator.disk.Disk;
+import io.weft.simulator.disk.DiskHealth;
 import io.weft.simulator.fleet.model.HostClock;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -14,11 +15,13 @@ public final class VirtualHardware implements Disk.Owner {
 
   private final Stepper stepper;
   private final RandomGenerator diskRandom;
+  private final DiskHealth diskHealth;
   private final HostClock clock = new HostClock(0, 1);
   private @Nullable Disk disk;
   private @Nullable Runnable crashAtSync;
 
-  public VirtualHardware(Stepper stepper, RandomGenerator diskRandom) {
+  public VirtualHardware(Stepper stepper, RandomGenerator diskRandom, DiskHealth diskHealth) {
+    this.diskHealth = diskHealth;
     this.stepper = stepper;
     this.diskRandom = diskRandom;
   }
@@ -39,9 +42,13 @@ public final class VirtualHardware implements Disk.Owner {
 
   public Path disk() {
     if (disk == null) {
-      disk = new Disk(this);
+      disk = new Disk(this, diskHealth);
     }
     return disk.getPath("/");
+  }
+
+  public DiskHealth diskHealth() {
+    return diskHealth;
   }
 
   /** Sets what crashes the host when its application next syncs; null for nothing. */

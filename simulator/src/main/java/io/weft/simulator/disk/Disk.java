@@ -43,13 +43,15 @@ public final class Disk extends FileSystem {
   private static final long CAPACITY_BYTES = 1L << 30;
 
   final Owner owner;
+  final DiskHealth health;
   final Namespace namespace;
   final Set<Closeable> openFiles = new LinkedHashSet<>();
   private final FileSystem cache;
   private final DiskProvider provider = new DiskProvider(this);
 
-  public Disk(Owner owner) {
+  public Disk(Owner owner, DiskHealth health) {
     this.owner = owner;
+    this.health = health;
     cache =
         Jimfs.newFileSystem(
             Configuration.unix().toBuilder()

@@ -50,6 +50,7 @@ final class DiskChannel extends FileChannel {
       throw new ClosedChannelException();
     }
     disk.owner.beforeSync();
+    disk.health.checkSync(inode);
     disk.namespace.sync(inode);
   }
 
@@ -65,8 +66,10 @@ final class DiskChannel extends FileChannel {
   public int write(ByteBuffer source, long position) throws IOException {
     long start = appends ? size() : position;
     ByteBuffer data = source.slice();
-    int count = file().write(source, start);
-    inode.write(start, data.limit(count));
+    data.limit(disk.health.writable(data.remaining(), start + data.remaining() > size()));
+    int count = file().write(data, start);
+    source.position(source.position() + count);
+    inode.write(start, data.flip());
     if (syncsEachWrite) {
       force(true);
     }
@@ -78,6 +81,9 @@ final class DiskChannel extends FileChannel {
     long count = 0;
     for (ByteBuffer source : List.of(sources).subList(offset, offset + length)) {
       count += write(source);
+      if (source.hasRemaining()) {
+        break;
+      }
     }
     return count;
   }
@@ -91,7 +97,10 @@ final class DiskChannel extends FileChannel {
       if (source.read(buffer) <= 0) {
         break;
       }
-      done += write(buffer.flip(), position + done);
+      buffer.flip();
+      while (buffer.hasRemaining()) {
+        done += write(buffer, position + done);
+      }
     }
     return done;
   }
@@ -99,6 +108,9 @@ final class DiskChannel extends FileChannel {
   @Override
   public FileChannel truncate(long size) throws IOException {
     boolean shrinks = size < size();
+    if (shrinks) {
+      disk.health.checkChange(false);
+    }
     file().truncate(size);
     if (shrinks) {
       inode.truncate(size);

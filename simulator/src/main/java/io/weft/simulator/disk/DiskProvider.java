@@ -50,6 +50,13 @@ final class DiskProvider extends FileSystemProvider {
       return new DiskChannel(disk, disk.namespace.get(file), null, options);
     }
     long sizeBefore = Files.exists(file) ? Files.size(file) : 0;
+    boolean creates =
+        !Files.exists(file)
+            && (options.contains(StandardOpenOption.CREATE)
+                || options.contains(StandardOpenOption.CREATE_NEW));
+    if (writes && (creates || options.contains(StandardOpenOption.TRUNCATE_EXISTING))) {
+      disk.health.checkChange(creates);
+    }
     FileChannel channel = FileChannel.open(file, options, attributes);
     Inode inode = disk.namespace.create(file, false);
     if (channel.size() < sizeBefore) {
@@ -86,17 +93,24 @@ final class DiskProvider extends FileSystemProvider {
 
   @Override
   public void createDirectory(Path path, FileAttribute<?>... attributes) throws IOException {
+    if (!Files.exists(cached(path))) {
+      disk.health.checkChange(true);
+    }
     disk.namespace.create(Files.createDirectory(cached(path), attributes), true);
   }
 
   @Override
   public void delete(Path path) throws IOException {
+    if (Files.exists(cached(path))) {
+      disk.health.checkChange(false);
+    }
     Files.delete(cached(path));
     disk.namespace.delete(cached(path));
   }
 
   @Override
   public void copy(Path from, Path to, CopyOption... options) throws IOException {
+    disk.health.checkChange(true);
     Path target = Files.copy(cached(from), cached(to), options);
     if (!isSameFile(from, to)) {
       disk.namespace.delete(target);
@@ -109,6 +123,7 @@ final class DiskProvider extends FileSystemProvider {
 
   @Override
   public void move(Path from, Path to, CopyOption... options) throws IOException {
+    disk.health.checkChange(false);
     // An atomic move replaces its target on Linux, but not in Jimfs.
     if (List.of(options).contains(StandardCopyOption.ATOMIC_MOVE)) {
       Files.move(cached(from), cached(to), StandardCopyOption.REPLACE_EXISTING);

@@ -26,6 +26,7 @@ final class Inode {
   private final List<Change> unsynced = new ArrayList<>();
   private byte[] durable = new byte[0];
   private int size;
+  private boolean lostToFailedSync;
 
   Inode(boolean directory, long created) {
     this.directory = directory;
@@ -47,8 +48,25 @@ final class Inode {
     unsynced.clear();
   }
 
+  /**
+   * Forgets some unsynced writes. Linux marks pages clean after a failed writeback, so they stay
+   * readable until a crash, but no later sync writes them.
+   */
+  void failSync(RandomGenerator random) {
+    lostToFailedSync |= unsynced.removeIf(c -> c instanceof Write && random.nextBoolean());
+  }
+
   /** Decides which unsynced changes reached the disk, and describes that unless all did. */
   Optional<String> crash(RandomGenerator random) {
+    Optional<String> damage = loseUnsynced(random);
+    if (!lostToFailedSync) {
+      return damage;
+    }
+    lostToFailedSync = false;
+    return Optional.of("lost writes whose sync failed" + damage.map(d -> ", and " + d).orElse(""));
+  }
+
+  private Optional<String> loseUnsynced(RandomGenerator random) {
     if (unsynced.isEmpty()) {
       return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.weft.simulator.junit;
 
 import io.weft.gossip.embed.Membership;
+import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.script.FaultInjector;
 import io.weft.simulator.script.MemberTestbed;
 import io.weft.simulator.script.ScriptRun;
@@ -36,6 +37,37 @@ public final class MemberCluster extends Cluster {
    */
   public void crashAtSync(int... hosts) {
     targets(hosts).forEach(faults::crashAtSync);
+  }
+
+  /**
+   * Fills these hosts' {@linkplain Host#disk disks} until {@link #repairDisk}. Creating or growing
+   * a file throws an {@code IOException} (ENOSPC), but the first such write may be short instead.
+   * Overwriting, renaming and deleting still work, and free no space.
+   */
+  public void fillDisk(int... hosts) {
+    targets(hosts).forEach(host -> faults.failDisk(host, DiskFault.FULL));
+  }
+
+  /**
+   * Makes every change to these hosts' files and directories throw an {@code IOException} (EIO),
+   * until {@link #repairDisk}. The first write may be short instead.
+   */
+  public void failWrites(int... hosts) {
+    targets(hosts).forEach(host -> faults.failDisk(host, DiskFault.WRITES));
+  }
+
+  /**
+   * Makes every sync on these hosts throw an {@code IOException} (EIO), until {@link #repairDisk}.
+   * As on Linux, the writes that a failed sync covered stay readable, but a crash may lose them
+   * even after a later sync succeeds.
+   */
+  public void failSyncs(int... hosts) {
+    targets(hosts).forEach(host -> faults.failDisk(host, DiskFault.SYNCS));
+  }
+
+  /** Ends these hosts' disk faults. {@link #heal} does too, but a restart does not. */
+  public void repairDisk(int... hosts) {
+    targets(hosts).forEach(faults::repairDisk);
   }
 
   /** Returns an empty history of operations on keys that each start with this value. */

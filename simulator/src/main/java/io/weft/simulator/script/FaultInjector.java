@@ -1,5 +1,6 @@
 package io.weft.simulator.script;
 
+import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.fleet.ServiceStep;
 import io.weft.simulator.fleet.faults.NetworkFaults;
 import io.weft.simulator.network.HeldMessages;
@@ -179,6 +180,20 @@ public final class FaultInjector {
 
   public void resume(int host) {
     active(PAUSE, host).forEach(Span::lift);
+  }
+
+  /** Makes a host's disk fail, also across restarts. */
+  public Runnable failDisk(int host, DiskFault fault) {
+    testbed.failDisk(host, fault, true);
+    String text = fault.key() + " {hosts: [" + host + "]}";
+    Runnable undo = () -> testbed.failDisk(host, fault, false);
+    return begin(new Span(fault.key(), List.of(host), text, undo)).report("fault")::lift;
+  }
+
+  public void repairDisk(int host) {
+    for (DiskFault fault : DiskFault.values()) {
+      active(fault.key(), host).forEach(Span::lift);
+    }
   }
 
   /** Lifts all faults but crashes. */

@@ -7,6 +7,8 @@ import io.weft.simulator.application.Stepper;
 import io.weft.simulator.application.VirtualHardware;
 import io.weft.simulator.application.VirtualProcess;
 import io.weft.simulator.application.VirtualRuntime;
+import io.weft.simulator.disk.DiskFault;
+import io.weft.simulator.disk.DiskHealth;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.fleet.model.HostClock;
@@ -91,12 +93,19 @@ public final class MemberTestbed implements Testbed {
         host,
         _ ->
             new VirtualHardware(
-                stepper, environment.world().random().stream("application-disk", host)));
+                stepper,
+                environment.world().random().stream("application-disk", host),
+                new DiskHealth(environment.world().random().stream("disk-faults", host))));
   }
 
   @Override
   public void crashAtSync(int host, @Nullable Runnable crash) {
     hardware(host).crashAtSync(crash);
+  }
+
+  @Override
+  public void failDisk(int host, DiskFault fault, boolean on) {
+    hardware(host).diskHealth().set(fault, on);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.weft.simulator.script;
 
 import io.weft.gossip.Member;
 import io.weft.simulator.application.Stepper;
+import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.fleet.model.HostClock;
 import io.weft.simulator.scenario.FaultSpec;
@@ -29,6 +30,11 @@ public interface Testbed extends AutoCloseable {
     if (crash != null) {
       crash.run();
     }
+  }
+
+  /** Begins or ends a fault of the disk that a host's application uses. */
+  default void failDisk(int host, DiskFault fault, boolean on) {
+    throw new UnsupportedOperationException("to give agents disk faults, write a scenario");
   }
 
   /** Pauses or resumes a running host. Calls alternate. */

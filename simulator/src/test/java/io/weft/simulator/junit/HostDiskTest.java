@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HostDiskTest {
+  private static final String ENOSPC = "No space left on device";
+  private static final String EIO = "Input/output error";
+
   private interface Writes {
     void to(Path disk) throws IOException;
   }
@@ -99,6 +104,119 @@ class HostDiskTest {
       force(next);
     }
     Files.move(next, disk.resolve("f"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Test
+  void aCrashLosesDirectoryChangesIndependently() {
+    Set<Set<String>> seen = new LinkedHashSet<>();
+    Simulation.members(1)
+        .seeds(100)
+        .run(
+            cluster -> {
+              Path disk = cluster.deploy(Host::disk).on(1);
+              Files.createFile(disk.resolve("a"));
+              Files.createFile(disk.resolve("b"));
+              Files.createFile(Files.createDirectory(disk.resolve("d")).resolve("c"));
+              force(disk.resolve("d"));
+              cluster.restart(1);
+              Set<String> names = new TreeSet<>(tree(disk).keySet());
+              assertThat(names).contains("d/c");
+              names.retainAll(Set.of("a", "b"));
+              seen.add(names);
+            });
+    assertThat(seen).containsOnly(Set.of(), Set.of("a"), Set.of("b"), Set.of("a", "b"));
+  }
+
+  @Test
+  void aFullDiskCutsOneWriteShortAndRefusesToGrow() {
+    Set<Integer> counts = new TreeSet<>();
+    Simulation.members(1)
+        .seeds(30)
+        .run(
+            cluster -> {
+              Path disk = cluster.deploy(Host::disk).on(1);
+              Path file = Files.writeString(disk.resolve("f"), "old");
+              cluster.fillDisk(1);
+              try (FileChannel log = FileChannel.open(file, APPEND)) {
+                ByteBuffer data = UTF_8.encode("abc");
+                Throwable error = catchThrowable(() -> log.write(data));
+                assertThat(error != null).isEqualTo(data.position() == 0);
+                assertThatIOException().isThrownBy(() -> log.write(data)).withMessage(ENOSPC);
+                assertThat(contents(file)).isEqualTo("oldabc".substring(0, 3 + data.position()));
+                counts.add(data.position());
+              }
+              force(Files.writeString(file, "new", WRITE));
+              cluster.restart(1);
+              assertThat(contents(file)).startsWith("new");
+              Files.delete(file);
+              assertThatIOException().isThrownBy(() -> Files.createFile(file)).withMessage(ENOSPC);
+              cluster.repairDisk(1);
+              assertThat(contents(Files.writeString(file, "again"))).isEqualTo("again");
+            });
+    assertThat(counts).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void failingWritesLeaveTheDiskReadable() {
+    Simulation.members(1)
+        .run(
+            cluster -> {
+              Path disk = cluster.deploy(Host::disk).on(1);
+              Path file = Files.writeString(disk.resolve("f"), "old");
+              cluster.failWrites(1);
+              for (Writes change :
+                  List.<Writes>of(
+                      _ -> Files.writeString(file, "x", WRITE),
+                      _ -> Files.writeString(file, ""),
+                      _ -> Files.delete(file),
+                      _ -> Files.move(file, disk.resolve("g")),
+                      _ -> Files.copy(file, disk.resolve("g")),
+                      _ -> Files.createDirectory(disk.resolve("d")))) {
+                assertThatIOException().isThrownBy(() -> change.to(disk)).withMessage(EIO);
+              }
+              assertThat(tree(disk)).isEqualTo(Map.of("", "directory", "f", "old"));
+              cluster.heal();
+              Files.delete(file);
+            });
+  }
+
+  @Test
+  void retryingAFailedSyncDoesNotSaveItsWrites() {
+    Set<String> seen = new TreeSet<>();
+    Simulation.members(1)
+        .seeds(20)
+        .run(
+            cluster -> {
+              Path file = Files.writeString(cluster.deploy(Host::disk).on(1).resolve("f"), "a");
+              cluster.failSyncs(1);
+              assertThatIOException().isThrownBy(() -> force(file)).withMessage(EIO);
+              cluster.repairDisk(1);
+              force(Files.writeString(file, "b", APPEND));
+              assertThat(contents(file)).isEqualTo("ab");
+              cluster.restart(1);
+              seen.add(contents(file));
+            });
+    assertThat(seen).containsOnly("ab", "\0b");
+  }
+
+  @Test
+  void anyCrashLeavesAConsistentTree() {
+    Simulation.members(1)
+        .seeds(30)
+        .run(
+            cluster -> {
+              Path disk = cluster.deploy(Host::disk).on(1);
+              for (int step = 1; step <= 200; step++) {
+                Throwable error = catchThrowable(() -> randomOperation(cluster.random()).to(disk));
+                assertThat(error == null || error instanceof IOException).as("%s", error).isTrue();
+                if (step % 20 == 0) {
+                  cluster.restart(1);
+                  Map<String, String> survived = tree(disk);
+                  cluster.restart(1);
+                  assertThat(tree(disk)).isEqualTo(survived);
+                }
+              }
+            });
   }
 
   @Test
