@@ -73,6 +73,11 @@ public final class Stepper {
         script);
   }
 
+  /** The process whose code is running, on any thread of the run; null for the script's own. */
+  @Nullable VirtualProcess current() {
+    return current;
+  }
+
   private int currentHost() {
     return current == null ? 0 : current.host();
   }

@@ -2,6 +2,7 @@ package io.weft.simulator.application;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ public final class ThreadGuard {
   private static @Nullable JdkHooks hooks;
 
   private final Thread owner = Thread.currentThread();
+  private final Set<Thread> adopted = ConcurrentHashMap.newKeySet();
   private volatile @Nullable IllegalStateException foreignCall;
   private @Nullable IllegalStateException creation;
 
@@ -22,7 +24,7 @@ public final class ThreadGuard {
 
   /** Throws on any other thread, and remembers it because that thread may hide the exception. */
   public void check() {
-    if (!Thread.currentThread().equals(owner)) {
+    if (!Thread.currentThread().equals(owner) && !adopted.contains(Thread.currentThread())) {
       IllegalStateException error =
           new IllegalStateException(
               "thread '"
@@ -32,6 +34,24 @@ public final class ThreadGuard {
       foreignCall = error;
       throw error;
     }
+  }
+
+  /**
+   * Makes a virtual thread part of the run, until {@link #release}. It may then call the
+   * simulation, and its JDK calls are intercepted. Run it inside {@link Stepper#runApplication},
+   * which tells the hooks whose clocks and random numbers it reads.
+   */
+  void adopt(Thread thread) {
+    adopted.add(thread);
+    var handler = WATCHED.get(owner);
+    if (handler != null) {
+      WATCHED.put(thread, handler);
+    }
+  }
+
+  void release(Thread thread) {
+    adopted.remove(thread);
+    WATCHED.remove(thread);
   }
 
   /** Intercepts this thread's JDK calls during a run. Other threads are unaffected. */
