@@ -90,6 +90,8 @@ class SimulatorRulesTest {
           .haveNameNotMatching(JDK_ADAPTERS)
           .and()
           .doNotHaveSimpleName("ThreadGuard")
+          .and()
+          .doNotHaveSimpleName("HangWatchdog")
           .should()
           .dependOnClassesThat(
               resideInAPackage("java.util.concurrent..")
@@ -130,6 +132,8 @@ class SimulatorRulesTest {
   @ArchTest
   static final ArchRule not_even_adapters_start_threads =
       noClasses()
+          .that()
+          .doNotHaveSimpleName("HangWatchdog") // its thread only observes a run
           .should()
           .dependOnClassesThat()
           .haveNameMatching("java\\.util\\.concurrent\\..*(Pool|ForkJoin|Thread).*")

@@ -60,10 +60,10 @@ class StoreTest {
         String key = "k" + cluster.random().nextInt(KEYS);
         if (cluster.random().nextBoolean()) {
           String value = "h" + host + "-" + cluster.elapsed().toMillis();
-          History.Call call = history.write(key, value);
+          History.Call call = history.write(key, value).on(host);
           var _ = stores.on(host).put(key, value).thenAccept(call::ok);
         } else {
-          History.Call call = history.read(key);
+          History.Call call = history.read(key).on(host);
           var _ = stores.on(host).get(key).thenAccept(call::ok);
         }
       }

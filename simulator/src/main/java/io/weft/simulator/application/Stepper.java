@@ -78,7 +78,8 @@ public final class Stepper {
     return current;
   }
 
-  private int currentHost() {
+  /** The host whose code is running; 0 for the script. */
+  public int currentHost() {
     return current == null ? 0 : current.host();
   }
 

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet;
 
+import io.weft.simulator.history.ClientHistory;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
@@ -27,6 +28,12 @@ public interface RunObserver {
 
   /** Reports what the service in a user's test did. */
   default void service(ServiceStep step) {}
+
+  /** Supplies the test's decoder for the payloads of its service. */
+  default void decoder(ServiceStep.Decoder decoder) {}
+
+  /** Reports a new key in a test's history. */
+  default void history(ClientHistory key) {}
 
   /** Whether to call {@link #view}, which is expensive in large fleets. */
   default boolean wantsViews() {

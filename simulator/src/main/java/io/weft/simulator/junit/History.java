@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +23,25 @@ public final class History<S> {
   /** An operation that has started. */
   public static final class Call {
     private final KeyHistory<?>.Entry entry;
+    private final int hosts;
 
-    private Call(KeyHistory<?>.Entry entry) {
+    private Call(KeyHistory<?>.Entry entry, int hosts) {
       this.entry = entry;
+      this.hosts = hosts;
+    }
+
+    /**
+     * Names the host on whose lane the report draws this call. The default is the host whose task
+     * starts the call or, failing that, ends it.
+     *
+     * @return this call
+     */
+    public Call on(int host) {
+      if (host < 1 || host > hosts) {
+        throw new IllegalArgumentException("no host " + host + ": use 1 to " + hosts);
+      }
+      entry.setHost(host);
+      return this;
     }
 
     /** Records the response. The result of a write is ignored. */
@@ -42,25 +58,28 @@ public final class History<S> {
   }
 
   private final S initial;
-  private final LongSupplier nowNanos;
+  private final int hosts;
+  private final BiFunction<String, S, KeyHistory<S>> newKey;
   private final Map<String, KeyHistory<S>> keys = new TreeMap<>();
 
-  History(S initial, LongSupplier nowNanos) {
+  History(S initial, int hosts, BiFunction<String, S, KeyHistory<S>> newKey) {
     this.initial = checked(initial);
-    this.nowNanos = nowNanos;
+    this.hosts = hosts;
+    this.newKey = newKey;
   }
 
   /** Starts a read, whose result must be the key's value. */
   public Call read(String key) {
-    return new Call(of(key).begin("read", KeyHistory.Access.READ, value -> value, value -> value));
+    return new Call(
+        of(key).begin("read", KeyHistory.Access.READ, value -> value, value -> value), hosts);
   }
 
   /** Starts a write, which replaces the key's value. */
   public Call write(String key, S value) {
     S written = checked(value);
     return new Call(
-        of(key)
-            .begin("write '" + value + "'", KeyHistory.Access.WRITE, _ -> written, _ -> written));
+        of(key).begin("write '" + value + "'", KeyHistory.Access.WRITE, _ -> written, _ -> written),
+        hosts);
   }
 
   /**
@@ -71,7 +90,7 @@ public final class History<S> {
    * @param result computes the correct result from the old value
    */
   public Call update(String key, String name, UnaryOperator<S> next, Function<S, ?> result) {
-    return new Call(of(key).begin(name, KeyHistory.Access.UPDATE, next, result));
+    return new Call(of(key).begin(name, KeyHistory.Access.UPDATE, next, result), hosts);
   }
 
   /**
@@ -85,17 +104,16 @@ public final class History<S> {
       throw new IllegalStateException(
           "no operation succeeded, so there is nothing to check: record responses with ok()");
     }
-    for (var key : keys.entrySet()) {
-      Optional<String> violation = key.getValue().violation();
+    for (KeyHistory<S> key : keys.values()) {
+      Optional<String> violation = key.violation();
       if (violation.isPresent()) {
-        throw new AssertionError(
-            "key '" + key.getKey() + "' is not linearizable: " + violation.get());
+        throw new AssertionError(violation.get());
       }
     }
   }
 
   private KeyHistory<S> of(String key) {
-    return keys.computeIfAbsent(key, _ -> new KeyHistory<>(initial, nowNanos));
+    return keys.computeIfAbsent(key, _ -> newKey.apply(key, initial));
   }
 
   private static <S> S checked(S value) {

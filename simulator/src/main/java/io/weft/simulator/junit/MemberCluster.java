@@ -1,6 +1,8 @@
 package io.weft.simulator.junit;
 
 import io.weft.gossip.embed.Membership;
+import io.weft.simulator.application.Stepper;
+import io.weft.simulator.checker.linear.KeyHistory;
 import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.script.FaultInjector;
 import io.weft.simulator.script.MemberTestbed;
@@ -72,7 +74,22 @@ public final class MemberCluster extends Cluster {
 
   /** Returns an empty history of operations on keys that each start with this value. */
   public <S> History<S> history(S initial) {
-    return new History<>(initial, testbed.stepper()::nowNanos);
+    return new History<>(initial, hosts().size(), this::newKey);
+  }
+
+  private <S> KeyHistory<S> newKey(String key, S initial) {
+    Stepper stepper = testbed.stepper();
+    KeyHistory<S> history = new KeyHistory<>(key, initial, stepper::nowNanos, stepper::currentHost);
+    testbed.environment().observer().history(history);
+    return history;
+  }
+
+  /**
+   * Sets how the report of a failure shows payloads. The decoder is called only after the last run
+   * of a failing seed, so it cannot change a run or slow a passing one.
+   */
+  public void decodePayloads(PayloadDecoder decoder) {
+    testbed.environment().observer().decoder(decoder::decode);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.run.FleetRun;
 import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
+import io.weft.simulator.script.HangWatchdog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -128,6 +129,21 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
     }
   }
 
+  /** Follows a run's virtual time. */
+  private static final class Progress implements RunObserver {
+    volatile long nanos;
+
+    @Override
+    public boolean wantsViews() {
+      return false;
+    }
+
+    @Override
+    public void passed(long atNanos) {
+      nanos = atNanos;
+    }
+  }
+
   /** Runs before the method, and gives it the result. */
   private static final class Run implements BeforeTestExecutionCallback, ParameterResolver {
     private final Invocation invocation;
@@ -137,23 +153,34 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
       this.invocation = invocation;
     }
 
-    private RunResult result() {
+    private RunResult result(ExtensionContext context) {
       RunResult done = result;
       if (done == null) {
-        done = run();
+        done = run(context);
         result = done;
       }
       return done;
     }
 
-    private RunResult run() {
-      return FleetRun.run(
-          invocation.scenarios().apply(invocation.seed()), invocation.seed(), RunObserver.NONE);
+    private RunResult run(ExtensionContext context) {
+      long seed = invocation.seed();
+      try (var watchdog = new HangWatchdog(invocation.what(), seed, replay(context))) {
+        Progress progress = new Progress();
+        watchdog.watch(() -> progress.nanos);
+        return FleetRun.run(invocation.scenarios().apply(seed), seed, progress);
+      }
+    }
+
+    private String replay(ExtensionContext context) {
+      return "weft sim run "
+          + replayArgument(invocation.what(), context.getRequiredTestClass())
+          + " --seed "
+          + invocation.seed();
     }
 
     @Override
     public void beforeTestExecution(ExtensionContext context) {
-      RunResult done = result();
+      RunResult done = result(context);
       if (!done.holds()) {
         throw new AssertionError(
             done.violations().stream()
@@ -162,10 +189,8 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
                             "%s at %.3f s: %s"
                                 .formatted(v.invariant(), v.atNanos() / 1e9, v.detail()))
                     .collect(Collectors.joining("\n"))
-                + "\nreplay: weft sim run "
-                + replayArgument(invocation.what(), context.getRequiredTestClass())
-                + " --seed "
-                + invocation.seed());
+                + "\nreplay: "
+                + replay(context));
       }
     }
 
@@ -176,7 +201,7 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-      return result();
+      return result(context);
     }
   }
 }

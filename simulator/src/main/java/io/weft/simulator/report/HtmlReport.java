@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Renders a run as a self-contained HTML file. */
 public final class HtmlReport {
   private static final String TEMPLATE = "/io/weft/simulator/report/report.html";
+  private static final String HISTORY_SCRIPT = "/io/weft/simulator/report/history.js";
+  private static final String HISTORY_MARK = "/*HISTORY*/";
   private static final String DATA_MARK = "/*DATA*/null";
   private static final String TITLE_MARK = "<!--TITLE-->";
   private static final double NANOS_PER_SECOND = 1e9;
@@ -60,11 +62,16 @@ public final class HtmlReport {
     ObjectNode data = JsonNodeFactory.instance.objectNode();
     summary(data, subject, result, replay);
     recorded(data, recording, result.virtualNanos());
+    data.putPOJO("history", recording.histories().select(result));
+    recording.anomaly(result).ifPresent(anomaly -> data.putPOJO("anomaly", anomaly));
     try {
       // Escape '<', so that no text can close the script element.
       String json = new ObjectMapper().writeValueAsString(data).replace("<", "\\u003c");
       String title = subject.name() + ", seed " + result.seed();
-      return template(TEMPLATE).replace(TITLE_MARK, title).replace(DATA_MARK, json);
+      return template(TEMPLATE)
+          .replace(HISTORY_MARK, template(HISTORY_SCRIPT).replace("\nexport ", "\n"))
+          .replace(TITLE_MARK, title)
+          .replace(DATA_MARK, json);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot serialize as JSON", e);
     }
@@ -144,8 +151,9 @@ public final class HtmlReport {
     recording
         .lanes()
         .forEach(c -> lanes.addArray().add(seconds(c.atNanos())).add(c.host()).add(c.state()));
-    data.putPOJO("steps", recording.steps());
-    data.put("stepsLeftOut", recording.stepsLeftOut());
+    data.putPOJO("steps", recording.steps().rows());
+    data.put("stepsLeftOut", recording.steps().earlierLeftOut());
+    data.put("laterStepsLeftOut", recording.steps().laterLeftOut());
     data.putPOJO("sides", recording.sides());
     data.putPOJO("leaders", recording.leaders(endNanos));
     data.putPOJO("writes", recording.writes());

@@ -1,13 +1,14 @@
 package io.weft.simulator.report;
 
 import io.weft.simulator.fleet.RunObserver;
+import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.ServiceStep;
-import java.util.ArrayDeque;
+import io.weft.simulator.history.ClientHistory;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,6 @@ public final class Recording implements RunObserver {
   private static final int MAX_EVENTS = 20_000;
   private static final int MAX_VIEWS = 200_000;
   private static final int MAX_ARROWS = 20_000;
-  private static final int MAX_STEPS = 20_000;
   private static final int MAX_WRITES = 20_000;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -40,8 +40,8 @@ public final class Recording implements RunObserver {
   private final Map<Boolean, Map<Integer, Latency>> latencies = new TreeMap<>();
   private final Leaders leaders = new Leaders();
   private final List<Write> writes = new ArrayList<>();
-  private final Deque<ServiceStep> steps = new ArrayDeque<>();
-  private long stepsLeftOut;
+  private final Steps steps = new Steps();
+  private final Histories histories = new Histories();
   private long writesLeftOut;
   private long eventsLeftOut;
   private long arrowsLeftOut;
@@ -211,22 +211,43 @@ public final class Recording implements RunObserver {
     }
   }
 
-  /** Keeps the latest steps, because a run ends at its failure. */
   @Override
   public void service(ServiceStep step) {
-    steps.addLast(step);
-    if (steps.size() > MAX_STEPS) {
-      steps.removeFirst();
-      stepsLeftOut++;
-    }
+    steps.add(step);
   }
 
-  List<ServiceStep> steps() {
-    return List.copyOf(steps);
+  @Override
+  public void decoder(ServiceStep.Decoder decoder) {
+    steps.decodeWith(decoder);
   }
 
-  long stepsLeftOut() {
-    return stepsLeftOut;
+  @Override
+  public void history(ClientHistory key) {
+    histories.add(key);
+  }
+
+  /** The violation of linearizability that failed the run, if any. */
+  public Optional<ClientHistory.Anomaly> anomaly(RunResult result) {
+    return histories.anomaly(result);
+  }
+
+  /** Whether the run was too long to keep all its steps and messages. */
+  public boolean truncated() {
+    return !steps.complete() || arrowsLeftOut > 0;
+  }
+
+  /** Keeps the steps and messages around this time. Call it before the run. */
+  public void focusOn(long nanos) {
+    steps.focusOn(nanos);
+    keepMessagesFrom(Math.max(0, nanos - NANOS_PER_SECOND));
+  }
+
+  Steps steps() {
+    return steps;
+  }
+
+  Histories histories() {
+    return histories;
   }
 
   List<Leaders.Term> leaders(long endNanos) {

@@ -4,6 +4,7 @@ import io.weft.simulator.application.Failure;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.Violation;
+import io.weft.simulator.history.ClientHistory.Anomaly;
 import io.weft.simulator.report.HtmlReport;
 import io.weft.simulator.report.Recording;
 import io.weft.simulator.scenario.Expect;
@@ -14,6 +15,7 @@ import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.script.ScriptRun.Outcome;
 import io.weft.simulator.shrink.Shrinker;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,21 +73,33 @@ public final class SeedRunner<T extends Testbed> {
     List<RunResult> results = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       Scenario scenario = cluster.named(name).seeded(firstSeed + i);
-      Outcome outcome = execute(scenario, null, RunObserver.NONE);
-      if (i == 0 || outcome.failure().isPresent() || outcome.threads().creation().isPresent()) {
-        checkReplay(outcome, execute(scenario, null, RunObserver.NONE));
+      try (var watchdog = new HangWatchdog(name, scenario.seed(), replayOption(scenario))) {
+        Outcome outcome = execute(scenario, null, RunObserver.NONE, watchdog);
+        if (i == 0 || outcome.failure().isPresent() || outcome.threads().creation().isPresent()) {
+          checkReplay(outcome, execute(scenario, null, RunObserver.NONE, watchdog));
+        }
+        if (outcome.failure().isPresent()) {
+          throw explain(scenario, outcome, reports, watchdog);
+        }
+        results.add(outcome.result());
       }
-      if (outcome.failure().isPresent()) {
-        throw explain(scenario, outcome, reports);
-      }
-      results.add(outcome.result());
     }
     return List.copyOf(results);
   }
 
-  private Outcome execute(Scenario scenario, @Nullable List<FaultSpec> plan, RunObserver observer) {
+  private static String replayOption(Scenario scenario) {
+    return "-D" + SEED_PROPERTY + "=" + scenario.seed();
+  }
+
+  private Outcome execute(
+      Scenario scenario,
+      @Nullable List<FaultSpec> plan,
+      RunObserver observer,
+      HangWatchdog watchdog) {
     try (T testbed = testbeds.apply(scenario, observer)) {
+      watchdog.watch(testbed.environment().world()::nowNanos);
       Outcome outcome = new ScriptRun<>(testbed, plan).execute(body);
+      outcome.failure().map(Failure::cause).ifPresent(watchdog::rejectInterrupt);
       outcome.threads().foreignCall().ifPresent(call -> rejectThread(outcome, call));
       return outcome;
     }
@@ -135,15 +149,17 @@ public final class SeedRunner<T extends Testbed> {
         cause);
   }
 
-  private AssertionError explain(Scenario scenario, Outcome original, Path reports) {
+  private AssertionError explain(
+      Scenario scenario, Outcome original, Path reports, HangWatchdog watchdog) {
     Failure failure = original.failure().orElseThrow();
+    watchdog.note("The seed is being shrunk and reported, because it failed " + failure.describe());
     Outcome[] smallest = {original};
     List<FaultSpec> plan =
         Shrinker.shrinkFaults(
             scenario.withFaults(original.plan()),
             failure.violation(),
             candidate -> {
-              Outcome outcome = execute(scenario, candidate.faults(), RunObserver.NONE);
+              Outcome outcome = execute(scenario, candidate.faults(), RunObserver.NONE, watchdog);
               Optional<Violation> seen = outcome.failure().map(Failure::violation);
               if (seen.isPresent()
                   && seen.get().invariant().equals(failure.violation().invariant())) {
@@ -153,10 +169,16 @@ public final class SeedRunner<T extends Testbed> {
             },
             MAX_SHRINK_RUNS);
     Recording recording = new Recording(scenario.hosts().size());
-    Outcome shrunk = execute(scenario, plan, recording);
+    Outcome shrunk = execute(scenario, plan, recording, watchdog);
     checkReplay(smallest[0], shrunk);
+    Optional<Anomaly> anomaly = recording.anomaly(shrunk.result());
+    if (recording.truncated()) { // only now is it known which part of a long run to keep
+      recording = new Recording(scenario.hosts().size());
+      recording.focusOn(anomaly.map(Anomaly::atNanos).orElse(shrunk.result().virtualNanos()));
+      checkReplay(shrunk, execute(scenario, plan, recording, watchdog));
+    }
 
-    String replay = "-D" + SEED_PROPERTY + "=" + scenario.seed();
+    String replay = replayOption(scenario);
     List<String> lines = new ArrayList<>();
     lines.add("Seed " + scenario.seed() + " failed " + failure.describe());
     if (!plan.equals(original.plan())) {
@@ -166,6 +188,7 @@ public final class SeedRunner<T extends Testbed> {
                   original.plan().size(), plan.size(), shrunk.failure().orElseThrow().describe()));
     }
     shrunk.result().notes().forEach(fault -> lines.add("  " + fault));
+    anomaly.ifPresent(found -> lines.add(found.reason()));
     lines.add("Replay: " + replay);
     HtmlReport.Subject subject =
         new HtmlReport.Subject(scenario.name(), scenario.hosts(), String.join("\n", lines), null);
@@ -176,7 +199,11 @@ public final class SeedRunner<T extends Testbed> {
                 .formatted(scenario.name(), scenario.seed(), shrunk.result().traceHash()));
     try {
       Files.createDirectories(reports);
-      Files.writeString(file, HtmlReport.of(subject, shrunk.result(), recording, replay));
+      // Unlike writeString(), getBytes() tolerates a lone surrogate in the test's text.
+      Files.write(
+          file,
+          HtmlReport.of(subject, shrunk.result(), recording, replay)
+              .getBytes(StandardCharsets.UTF_8));
       lines.add("Report: " + file.toUri());
     } catch (IOException e) {
       lines.add("Cannot write the report (" + e + "): choose another directory with reports()");

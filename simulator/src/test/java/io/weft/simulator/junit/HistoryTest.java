@@ -1,12 +1,15 @@
 package io.weft.simulator.junit;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.simulator.checker.linear.KeyHistory;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
-  private final History<Integer> history = new History<>(0, () -> 0);
+  private final History<Integer> history =
+      new History<>(0, 1, (key, initial) -> new KeyHistory<>(key, initial, () -> 0, () -> 0));
 
   private void assertViolation(String operation) {
     assertThatThrownBy(history::assertLinearizable)
@@ -54,9 +57,24 @@ class HistoryTest {
   }
 
   @Test
+  void theFirstResponseThatNoOrderExplainsIsBlamed() {
+    var key = new KeyHistory<>("k", 0, () -> 0, () -> 0);
+    History<Integer> counter = new History<>(0, 1, (_, _) -> key);
+    History.Call first = counter.write("k", 1);
+    counter.write("k", 2).ok(null);
+    first.ok(null);
+    counter.update("k", "increment", n -> n + 1, n -> n + 1).ok(9);
+    counter.read("k").ok(9);
+    assertThatThrownBy(counter::assertLinearizable).hasMessageEndingWith("increment returned '9'");
+    assertThat(key.anomaly().orElseThrow().reason())
+        .endsWith("leaves the value '2' or '1', so it should have returned '3' or '2'.");
+  }
+
+  @Test
   void misuseNeverPasses() {
     History.Call call = history.read("k");
     assertThatThrownBy(history::assertLinearizable).hasMessageContaining("no operation succeeded");
+    assertThatThrownBy(() -> call.on(2)).hasMessageContaining("no host 2");
     call.ok(0);
     assertThatThrownBy(call::fail).hasMessageContaining("already ended");
   }

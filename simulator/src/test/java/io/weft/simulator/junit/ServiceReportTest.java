@@ -9,14 +9,22 @@ import io.weft.gossip.QueryFilter;
 import io.weft.testing.Browser;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The report of a service that charges twice, in Chromium. */
+/** The reports of failing services, in Chromium. */
 @Tag("ci")
 class ServiceReportTest {
   /** Loggers keep the stream like this. */
@@ -85,9 +93,125 @@ class ServiceReportTest {
               "h1 → h2|request|charge",
               "violation");
       assertThat(browser.count("#steps .log")).isEqualTo(6);
+      assertThat(browser.count("#anomaly *")).isZero();
+      assertThat(browser.evaluate(inView("#steps .violation"))).isEqualTo("true");
       browser.fill("#filter", "order 2");
       assertThat(browser.count("#steps .arrow")).isEqualTo(2);
       assertThat(browser.errors()).isEmpty();
     }
+  }
+
+  /** Whether a row is within the scrolled part of the steps. */
+  private static String inView(String row) {
+    return "(([row, box]) => row.top >= box.top && row.bottom <= box.bottom + 1)(['%s', '#steps'].map(s => document.querySelector(s).getBoundingClientRect()))"
+        .formatted(row);
+  }
+
+  /** Host 1 stores a number. In one early round of many, host 3 reads it from a stale cache. */
+  private static void staleRead(MemberCluster cluster, int rounds) {
+    History<Integer> history = cluster.history(0);
+    int[] stored = {0};
+    var hosts = cluster.deploy(host -> Map.entry(host, host.membership().start()));
+    var server = hosts.on(1).getValue();
+    server.handle(
+        "put",
+        request -> {
+          stored[0] = ByteBuffer.wrap(request.payload()).getInt();
+          return CompletableFuture.completedFuture(new byte[0]);
+        });
+    cluster.advance(ofSeconds(5));
+    for (int round = 1; round <= rounds; round++) {
+      int value = round;
+      History.Call write = history.write("<i>k", value);
+      byte[] payload = ByteBuffer.allocate(4).putInt(value).array();
+      var _ =
+          hosts
+              .on(2)
+              .getValue()
+              .request(server.self().id(), "put", payload, ofSeconds(1))
+              .thenAccept(write::ok);
+      if (round == 10) {
+        history.read("other").on(1).ok(0);
+        var scheduler = hosts.on(3).getKey().scheduler();
+        scheduler.execute(
+            () -> {
+              History.Call read = history.read("<i>k");
+              var _ = scheduler.schedule(() -> read.ok(7), 5, TimeUnit.MILLISECONDS);
+            });
+      }
+      cluster.advance(Duration.ofMillis(10));
+    }
+    history.assertLinearizable();
+  }
+
+  private static @Nullable Object decode(String kind, String name, byte[] payload) {
+    int value = ByteBuffer.wrap(payload).getInt(); // throws for the empty responses
+    Arrays.fill(payload, (byte) 0);
+    return value == 8 ? null : "</script><img src=x>\ud800 " + kind + " " + name + " " + value;
+  }
+
+  @Test
+  void opensAtAnEarlyStaleReadOfALongRun(@TempDir Path reports) throws IOException {
+    try (Browser browser = new Browser()) {
+      Simulation.Script<MemberCluster> script =
+          cluster -> {
+            cluster.decodePayloads(ServiceReportTest::decode);
+            staleRead(cluster, 5_200);
+          };
+      String failure =
+          catchThrowable(() -> Simulation.members(3).reports(reports).run(script)).getMessage();
+      browser.open(failure.substring(failure.indexOf("file:")));
+      browser.screenshot("stale-read-report");
+      assertThat(browser.texts("#anomaly h2"))
+          .containsExactly("The key '<i>k' is not linearizable");
+      String reason = browser.texts("#anomaly .reason").getFirst();
+      assertThat(reason).contains("read on h3 returned '7'", "leaves the value '10'");
+      assertThat(failure).contains(reason);
+      assertThat(browser.texts("#anomaly tr.CULPRIT td")).contains("h3", "read returned '7'");
+      assertThat(browser.texts("#anomaly tr.CONCURRENT td")).contains("h2", "write '10'");
+      assertThat(browser.texts("#anomaly tr.SOURCE td")).contains("write '7'");
+      assertThat(browser.count("#lanes .call[data-host='1']")).isEqualTo(1);
+      assertThat(browser.count("#lanes .call[data-host='2']")).isEqualTo(5_200);
+      assertThat(browser.count("#lanes .CULPRIT[data-host='3']")).isEqualTo(1);
+      assertThat(browser.texts("#steps tr:last-child td")).contains("read returned '7'");
+      assertThat(browser.evaluate(inView("#steps .return.CULPRIT"))).isEqualTo("true");
+      assertThat(String.join("|", browser.texts("#steps td")))
+          .contains(
+              "to h1: </script><img src=x>? request put 9",
+              "h2 → h1|request|put|</script><img src=x>? request put 9",
+              "request|put|0x00000008",
+              "(the decoder threw java.nio.BufferUnderflowException)");
+      assertThat(browser.count("img")).isZero();
+      browser.click("#anomaly tr.SOURCE");
+      assertThat(browser.texts("#steps tr:last-child td")).contains("write '7'");
+      browser.click("#tofailure");
+      assertThat(browser.count("#steps .return.CULPRIT")).isEqualTo(1);
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
+  void aPassingSeedDecodesNothing() {
+    List<String> decoded = new ArrayList<>();
+    Simulation.members(3)
+        .run(
+            cluster -> {
+              cluster.decodePayloads((kind, _, _) -> decoded.add(kind));
+              staleRead(cluster, 3);
+            });
+    assertThat(decoded).isEmpty();
+  }
+
+  @Test
+  void aCaughtViolationIsNotBlamedForALaterFailure(@TempDir Path reports) {
+    Simulation.Script<MemberCluster> script =
+        cluster -> {
+          assertThat(catchThrowable(() -> staleRead(cluster, 10)))
+              .isInstanceOf(AssertionError.class);
+          throw new IllegalStateException("later");
+        };
+    assertThat(catchThrowable(() -> Simulation.members(3).reports(reports).run(script)))
+        .hasMessageContaining("later")
+        .hasMessageNotContaining("every order");
   }
 }

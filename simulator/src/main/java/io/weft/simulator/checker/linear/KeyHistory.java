@@ -1,17 +1,24 @@
 package io.weft.simulator.checker.linear;
 
+import io.weft.simulator.history.ClientHistory;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the key's value
  */
-public final class KeyHistory<S> {
+public final class KeyHistory<S> implements ClientHistory {
   private static final int MAX_STATES = 500_000;
   private static final int CONTEXT_OPERATIONS = 6;
+  private static final int MAX_CONCURRENT_SHOWN = 12;
+  private static final int MAX_EARLIER_SHOWN = 3;
+  private static final int MAX_VALUES_SHOWN = 5;
 
   /** How an operation uses the value. */
   public enum Access {
@@ -38,12 +48,17 @@ public final class KeyHistory<S> {
     private final Function<S, ?> expected;
     private @Nullable Operation returned;
     private @Nullable Object result;
+    private int host = currentHost.getAsInt();
 
     private Entry(String name, Access access, UnaryOperator<S> next, Function<S, ?> expected) {
       this.invoked = event(OperationType.INVOKE, name);
       this.access = access;
       this.next = next;
       this.expected = expected;
+    }
+
+    public void setHost(int number) {
+      host = number;
     }
 
     public void complete(@Nullable Object actual) {
@@ -62,6 +77,32 @@ public final class KeyHistory<S> {
             "'" + invoked.f() + "' has already ended: record a retry as a new operation");
       }
       returned = event(type, invoked.f());
+      if (host == 0) {
+        host = currentHost.getAsInt(); // the script's call ends in a callback on its host
+      }
+    }
+
+    private boolean endedBefore(Entry other) {
+      return returned != null && returned.index() < other.invoked.index();
+    }
+
+    private long endNanos() {
+      return Objects.requireNonNullElse(returned, invoked).timeNanos();
+    }
+
+    private ClientCall shown(Role role) {
+      Status status =
+          returned == null
+              ? Status.OPEN
+              : returned.type() == OperationType.OK ? Status.OK : Status.FAILED;
+      String outcome =
+          switch (status) {
+            case OPEN -> "(no response)";
+            case FAILED -> "(failed, with no effect)";
+            case OK -> access == Access.WRITE ? "" : "returned " + quote(result);
+          };
+      return new ClientCall(
+          key, host, invoked.timeNanos(), endNanos(), invoked.f(), status, outcome, role);
     }
 
     private Optional<S> step(S value) {
@@ -107,19 +148,30 @@ public final class KeyHistory<S> {
     }
   }
 
+  private final String key;
   private final S initial;
   private final LongSupplier nowNanos;
-  private final SortedMap<Long, Entry> entries = new TreeMap<>();
-  private long events;
+  private final IntSupplier currentHost;
+  private final List<Entry> started = new ArrayList<>();
 
-  public KeyHistory(S initial, LongSupplier nowNanos) {
+  /** The operations that may have had an effect, by the index of their start. */
+  private final SortedMap<Long, Entry> entries = new TreeMap<>();
+
+  private long events;
+  private @Nullable Entry culprit;
+  private List<S> possibleValues = List.of();
+
+  public KeyHistory(String key, S initial, LongSupplier nowNanos, IntSupplier currentHost) {
+    this.key = key;
     this.initial = initial;
     this.nowNanos = nowNanos;
+    this.currentHost = currentHost;
   }
 
   public Entry begin(String name, Access access, UnaryOperator<S> next, Function<S, ?> expected) {
     Entry entry = new Entry(name, access, next, expected);
     entries.put(entry.invoked.index(), entry);
+    started.add(entry);
     return entry;
   }
 
@@ -137,9 +189,15 @@ public final class KeyHistory<S> {
             .filter(this::matters)
             .map(entry -> new Call(entry.invoked, entry.returned))
             .toList();
-    return switch (new WglSearch<>(new Model(), calls, MAX_STATES).run()) {
+    var search = new WglSearch<>(new Model(), calls, MAX_STATES);
+    culprit = null;
+    return switch (search.run()) {
       case WglSearch.Result.Found() -> Optional.empty();
-      case WglSearch.Result.None(Call stuck) -> Optional.of(explain(calls, stuck));
+      case WglSearch.Result.None _ -> {
+        culprit = entry(search.firstUnexplained());
+        possibleValues = search.possibleStates();
+        yield Optional.of(headline() + ": " + explain(calls, search.firstUnexplained()));
+      }
       case WglSearch.Result.TooMany() ->
           throw new IllegalStateException(
               "too many concurrent or unanswered operations to check: use more keys, and write distinct values");
@@ -169,6 +227,90 @@ public final class KeyHistory<S> {
     return calls.subList(Math.max(0, end - CONTEXT_OPERATIONS), end).stream()
         .map(call -> "\n    " + entry(call).describe())
         .collect(Collectors.joining("", "no order explains the last of these operations", ""));
+  }
+
+  private String headline() {
+    return "key '" + key + "' is not linearizable";
+  }
+
+  @Override
+  public Optional<Anomaly> anomaly() {
+    return Optional.ofNullable(culprit)
+        .map(entry -> new Anomaly(entry.endNanos(), headline(), reason(entry)));
+  }
+
+  private String reason(Entry stuck) {
+    String reason =
+        "The %s%s returned %s at %s, but every order that explains the earlier responses leaves the value %s"
+            .formatted(
+                stuck.invoked.f(),
+                stuck.host == 0 ? "" : " on h" + stuck.host,
+                quote(stuck.result),
+                seconds(Objects.requireNonNull(stuck.returned)),
+                alternatives(possibleValues));
+    if (stuck.access != Access.READ) {
+      return reason
+          + ", so it should have returned "
+          + alternatives(possibleValues.stream().map(stuck.expected).distinct().toList())
+          + ".";
+    }
+    return reason
+        + source(stuck)
+            .map(write -> ". The write of that result began at " + seconds(write.invoked))
+            .orElse(initial.equals(stuck.result) ? ". That result is the initial value" : "")
+        + ".";
+  }
+
+  /** The write whose value a read returned: the last that began in time, or else the first. */
+  private Optional<Entry> source(Entry read) {
+    return started.stream()
+        .filter(e -> read.access == Access.READ && e.access == Access.WRITE)
+        .filter(write -> write.next.apply(initial).equals(read.result))
+        .reduce((earlier, later) -> read.endedBefore(later) ? earlier : later);
+  }
+
+  @Override
+  public List<ClientCall> calls(boolean blame) {
+    Map<Entry, Role> roles = blame && culprit != null ? roles(culprit) : Map.of();
+    return started.stream().map(e -> e.shown(roles.getOrDefault(e, Role.NONE))).toList();
+  }
+
+  private Map<Entry, Role> roles(Entry stuck) {
+    Map<Entry, Role> roles = new LinkedHashMap<>();
+    List<Entry> newestFirst =
+        entries.reversed().values().stream()
+            .filter(e -> !e.equals(stuck) && !stuck.endedBefore(e))
+            .toList();
+    newestFirst.stream()
+        .filter(e -> !e.endedBefore(stuck) && (e.returned != null || e.access != Access.READ))
+        .sorted(Comparator.comparing(e -> e.returned == null))
+        .limit(MAX_CONCURRENT_SHOWN)
+        .forEach(e -> roles.put(e, Role.CONCURRENT));
+    List<Entry> earlier = newestFirst.stream().filter(e -> e.endedBefore(stuck)).toList();
+    // Many reads may have followed the change that the culprit missed.
+    Stream.concat(
+            earlier.stream().limit(MAX_EARLIER_SHOWN),
+            earlier.stream().filter(e -> e.access != Access.READ).limit(1))
+        .forEach(e -> roles.put(e, Role.EARLIER));
+    source(stuck).ifPresent(write -> roles.put(write, Role.SOURCE));
+    roles.put(stuck, Role.CULPRIT);
+    return roles;
+  }
+
+  private static String alternatives(List<?> values) {
+    return values.stream()
+            .limit(MAX_VALUES_SHOWN)
+            .map(KeyHistory::quote)
+            .collect(Collectors.joining(" or "))
+        + (values.size() > MAX_VALUES_SHOWN ? " (of " + values.size() + " possible)" : "");
+  }
+
+  private static String quote(@Nullable Object value) {
+    try {
+      return "'" + value + "'";
+    } catch (RuntimeException e) {
+      return "(toString() threw " + e + ")";
+    }
   }
 
   private Entry entry(Call call) {

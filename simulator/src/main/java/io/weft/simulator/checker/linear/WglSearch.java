@@ -84,6 +84,8 @@ public final class WglSearch<S> {
   private int returnsLeft;
   private int fewestLeft = Integer.MAX_VALUE;
   private @Nullable Call stuck;
+  private Event furthest;
+  private final Set<S> statesAtFurthest = new LinkedHashSet<>();
 
   /**
    * Prepares a search.
@@ -97,6 +99,7 @@ public final class WglSearch<S> {
     this.state = model.initial();
     this.taken = new BitSet(calls.size());
     this.front = new Event(calls.getFirst(), -1, -1);
+    this.furthest = front;
     List<Event> events = new ArrayList<>();
     for (Call call : calls) {
       Event called = new Event(call, events.size(), call.invoked().index());
@@ -131,12 +134,29 @@ public final class WglSearch<S> {
         fewestLeft = returnsLeft;
         stuck = at.call;
       }
+      if (at != null && at.line >= furthest.line) {
+        if (at.line > furthest.line) {
+          furthest = at;
+          statesAtFurthest.clear();
+        }
+        statesAtFurthest.add(state);
+      }
       if (choices.isEmpty()) {
         return new Result.None(stuck == null ? front.call : stuck);
       }
       at = backtrack(choices.pop()).after;
     }
     return new Result.Found();
+  }
+
+  /** After a failed search, the first call to return that no order of the earlier ones explains. */
+  Call firstUnexplained() {
+    return furthest.call;
+  }
+
+  /** Every state that {@link #firstUnexplained} could have met just before it returned. */
+  List<S> possibleStates() {
+    return List.copyOf(statesAtFurthest);
   }
 
   private boolean take(Event called) {
