@@ -94,6 +94,10 @@ assemble_base() ( # writes base.tar, in the format of "docker save"
   for applet in $(busybox --list); do
     [ "$applet" = busybox ] || ln -s "$(busybox_path)" "usr/bin/$applet"
   done
+  # Jib cannot write hard links, and would store the plugin twice.
+  install -D ../root/usr/lib/cni/weft usr/lib/cni/weft
+  mkdir usr/lib/netavark && ln usr/lib/cni/weft usr/lib/netavark
+  rm ../root/usr/lib/cni/weft ../root/usr/lib/netavark/weft
   echo 'root:x:0:0:root:/root:/bin/sh' >etc/passwd
   echo 'root:x:0:' >etc/group
   echo 'hosts: files dns' >etc/nsswitch.conf
