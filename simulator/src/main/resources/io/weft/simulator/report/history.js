@@ -103,22 +103,35 @@ function drawOrder(page, svg, calls) {
  *
  * @param {Page} page
  * @param {HTMLElement} section
- * @param {{headline: string, reason: string}} anomaly
+ * @param {{atNanos: number, headline: string, reason: string}} anomaly
  * @param {Call[]} history
+ * @param {[number, number, string, string][]} faults start and end in seconds, kind and detail
  */
-export function showAnomaly(page, section, anomaly, history) {
+export function showAnomaly(page, section, anomaly, history, faults) {
   const calls = history.filter(call => call.role !== 'NONE');
   section.hidden = false;
   page.html(section, 'h2', 'The ' + anomaly.headline);
   page.html(section, 'p', anomaly.reason, 'reason');
-  drawOrder(page, page.el(section, 'svg', { role: 'img', 'aria-label': 'operations on the key, in order' }), calls);
+  drawOrder(page, page.el(page.html(section, 'div', '', 'pan'), 'svg', { role: 'img', 'aria-label': 'operations on the key, in order' }), calls);
   const table = page.html(section, 'table', ''), header = page.html(table, 'tr', '');
-  for (const title of ['Start', 'End', 'Host', 'Operation', '']) page.html(header, 'th', title);
-  for (const call of calls) {
-    const row = page.html(table, 'tr', '', call.role), open = call.status === 'OPEN';
-    for (const text of [callTime(call.fromNanos), open ? '' : callTime(call.untilNanos), page.hostName(call.host), callText(call)]) page.html(row, 'td', text);
-    page.html(row, 'td', ROLES[call.role].text).style.color = ROLES[call.role].color;
-    row.addEventListener('click', () => page.goTo((open ? call.fromNanos : call.untilNanos) / 1e9));
+  for (const title of ['Start', 'End', 'Host', 'Operation or fault', '']) page.html(header, 'th', title);
+  // The faults shown are the latest of those that were active between the first call and the violation.
+  const MAX_FAULTS = 8, since = Math.min(...calls.map(call => call.fromNanos));
+  const active = faults.map(([from, until, , text]) => ({ fromNanos: from * 1e9, untilNanos: until * 1e9, text }))
+    .filter(fault => fault.fromNanos <= anomaly.atNanos && Math.max(fault.fromNanos, fault.untilNanos) >= since);
+  const rows = [
+    ...calls.map(call => {
+      const open = call.status === 'OPEN';
+      return { ...call, ...ROLES[call.role], untilNanos: open ? 0 : call.untilNanos, target: open ? call.fromNanos : call.untilNanos, where: page.hostName(call.host), what: callText(call) };
+    }),
+    ...active.slice(-MAX_FAULTS).map(fault => ({ ...fault, role: 'fault', color: '', text: 'fault', target: fault.fromNanos, where: '', what: fault.text })),
+  ];
+  for (const { fromNanos, untilNanos, target, where, what, role, color, text } of rows.sort((a, b) => a.fromNanos - b.fromNanos)) {
+    const row = page.html(table, 'tr', '', role);
+    for (const cell of [callTime(fromNanos), untilNanos ? callTime(untilNanos) : '', where, what]) page.html(row, 'td', cell);
+    page.html(row, 'td', text).style.color = color;
+    row.addEventListener('click', () => page.goTo(target / 1e9));
   }
-  page.html(section, 'p', 'The axis shows order, not duration. Click a row to see the steps that led to it.', 'soft');
+  const omitted = active.length > MAX_FAULTS ? ` The timeline has ${active.length - MAX_FAULTS} more faults in this period.` : '';
+  page.html(section, 'p', 'The axis shows order, not duration. Click a row to see the steps that led to it.' + omitted, 'soft');
 }

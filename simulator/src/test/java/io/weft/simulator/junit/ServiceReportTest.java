@@ -130,6 +130,9 @@ class ServiceReportTest {
               .getValue()
               .request(server.self().id(), "put", payload, ofSeconds(1))
               .thenAccept(write::ok);
+      if (round == 9) {
+        cluster.jumpClock(3, ofSeconds(1));
+      }
       if (round == 10) {
         history.read("other").on(1).ok(0);
         var scheduler = hosts.on(3).getKey().scheduler();
@@ -170,6 +173,7 @@ class ServiceReportTest {
       assertThat(browser.texts("#anomaly tr.CULPRIT td")).contains("h3", "read returned '7'");
       assertThat(browser.texts("#anomaly tr.CONCURRENT td")).contains("h2", "write '10'");
       assertThat(browser.texts("#anomaly tr.SOURCE td")).contains("write '7'");
+      assertThat(browser.texts("#anomaly tr.fault")).singleElement().asString().contains("clock");
       assertThat(browser.count("#lanes .call[data-host='1']")).isEqualTo(1);
       assertThat(browser.count("#lanes .call[data-host='2']")).isEqualTo(5_200);
       assertThat(browser.count("#lanes .CULPRIT[data-host='3']")).isEqualTo(1);
@@ -186,6 +190,14 @@ class ServiceReportTest {
       assertThat(browser.texts("#steps tr:last-child td")).contains("write '7'");
       browser.click("#tofailure");
       assertThat(browser.count("#steps .return.CULPRIT")).isEqualTo(1);
+
+      browser.evaluate("document.body.style = 'width: 420px; margin: 0'");
+      browser.click("#tofailure");
+      assertThat(browser.evaluate("document.body.scrollWidth")).isEqualTo("420");
+      for (String mark : List.of("#anomaly rect.CULPRIT", "#lanes .CULPRIT", "#lanes .failure")) {
+        String left = "document.querySelector('%s').getBoundingClientRect().left".formatted(mark);
+        assertThat(Double.parseDouble(browser.evaluate(left))).as(mark).isBetween(0.0, 420.0);
+      }
       assertThat(browser.errors()).isEmpty();
     }
   }

@@ -256,8 +256,8 @@ public final class KeyHistory<S> implements ClientHistory {
     }
     return reason
         + source(stuck)
-            .map(write -> ". The write of that result began at " + seconds(write.invoked))
-            .orElse(initial.equals(stuck.result) ? ". That result is the initial value" : "")
+            .map(write -> ". The returned value comes from the write at " + seconds(write.invoked))
+            .orElse(initial.equals(stuck.result) ? ". The returned value is the initial one" : "")
         + ".";
   }
 
