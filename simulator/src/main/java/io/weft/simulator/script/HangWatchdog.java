@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HangWatchdog implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration MIN_INTERRUPTED_STALL = Duration.ofMillis(500);
   private static final Duration MAX_STALL = Duration.ofSeconds(5);
   private static final Duration MAX_RUN = Duration.ofSeconds(30);
-  private static final int MAX_FRAMES = 12;
+  private static final int MAX_FRAMES = 30;
 
   private final Thread test = Thread.currentThread();
   private final String threadName = test.getName();
@@ -70,7 +71,8 @@ public final class HangWatchdog implements AutoCloseable {
             || Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                 .limit(MAX_FRAMES) // causes may form a cycle
                 .anyMatch(InterruptedException.class::isInstance);
-    if (byInterrupt && stalled.isPositive()) {
+    if (byInterrupt && stalled.compareTo(MIN_INTERRUPTED_STALL) >= 0) {
+      interrupted = true;
       String message = describe("was interrupted");
       System.err.println(message); // JUnit reports its own TimeoutException instead
       throw new AssertionError(message, failure);
@@ -120,6 +122,9 @@ public final class HangWatchdog implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    if (!interrupted && test.isInterrupted()) { // the run survived it, between two polls
+      System.err.println(describe("was interrupted"));
+    }
     closed = true;
     notifyAll();
     test.setName(threadName);

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.testing.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,24 +27,30 @@ class HangTest {
 
   private final List<Process> children = new ArrayList<>();
 
-  /** Hangs in the second seed's task, in the way that the argument names. */
+  /** Hangs in the second seed, in the way that the argument names. */
   static final class Hanging {
     private static volatile boolean spinning = true;
 
     public static void main(String[] args) {
       Thread test = Thread.currentThread();
-      Thread.ofPlatform().daemon().start(() -> interruptOnInput(test));
+      if (!args[0].equals("until input")) {
+        Thread.ofPlatform().daemon().start(() -> interruptOnInput(test));
+      }
       Simulation.members(1)
           .seed(41)
           .seeds(2)
           .run(
               cluster -> {
                 if (test.getName().endsWith("(seed 42)")) {
-                  cluster.deploy(
-                      host -> {
-                        host.scheduler().execute(() -> hang(args[0]));
-                        return host;
-                      });
+                  switch (args[0]) {
+                    case "until input" -> awaitInput();
+                    case "on a pipe" -> readPipe();
+                    default ->
+                        cluster.deploy(
+                            host ->
+                                host.scheduler()
+                                    .schedule(() -> hang(args[0]), 0, TimeUnit.SECONDS));
+                  }
                 }
                 cluster.advance(Duration.ofSeconds(1));
               });
@@ -55,6 +64,20 @@ class HangTest {
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
+      }
+    }
+
+    private static void awaitInput() throws IOException {
+      System.out.println("hanging");
+      var _ = System.in.read();
+    }
+
+    private static void readPipe() throws IOException {
+      try (Pipe.SourceChannel source = Pipe.open().source()) {
+        System.out.println("hanging");
+        source.read(ByteBuffer.allocate(1));
+      } catch (ClosedByInterruptException e) {
+        // A careless service carries on.
       }
     }
 
@@ -112,6 +135,21 @@ class HangTest {
     awaitLine(child, SEED + "was interrupted, and is still running");
     child.toHandle().destroy();
     awaitLine(child, SEED + "was running when the JVM exited");
+  }
+
+  @Test
+  void aSlowScriptIsNamedButPasses() throws Exception {
+    Process child = start("until input");
+    awaitLine(child, SEED + "may hang");
+    child.getOutputStream().close();
+    assertThat(child.waitFor()).isZero();
+  }
+
+  @Test
+  void aScriptThatSwallowsTheTimeoutStillNamesItsSeed() throws IOException {
+    Process child = start("on a pipe");
+    interrupt(child);
+    assertThat(awaitLine(child, SEED + "was interrupted")).endsWith("Replay: -Dweft.seed=42");
   }
 
   @Test
