@@ -71,6 +71,18 @@ class HistoryTest {
   }
 
   @Test
+  void theReasonAllowsForAWriteWithNoResponse() {
+    var key = new KeyHistory<>("k", 0, () -> 0, () -> 0);
+    History<Integer> register = new History<>(0, 1, (_, _) -> key);
+    register.write("k", 1).ok(null);
+    var _ = register.write("k", 2);
+    register.read("k").ok(0);
+    assertThatThrownBy(register::assertLinearizable).hasMessageEndingWith("read returned '0'");
+    assertThat(key.anomaly().orElseThrow().reason())
+        .contains("the value '1', or that of a write with no response.", "is the initial one");
+  }
+
+  @Test
   void misuseNeverPasses() {
     History.Call call = history.read("k");
     assertThatThrownBy(history::assertLinearizable).hasMessageContaining("no operation succeeded");

@@ -240,6 +240,10 @@ public final class KeyHistory<S> implements ClientHistory {
   }
 
   private String reason(Entry stuck) {
+    // The search omits these writes, so their values are not among its states.
+    boolean unobservedWrite =
+        entries.values().stream()
+            .anyMatch(e -> e.access == Access.WRITE && !stuck.endedBefore(e) && !matters(e));
     String reason =
         "The %s%s returned %s at %s, but every order that explains the earlier responses leaves the value %s"
             .formatted(
@@ -247,7 +251,8 @@ public final class KeyHistory<S> implements ClientHistory {
                 stuck.host == 0 ? "" : " on h" + stuck.host,
                 quote(stuck.result),
                 seconds(Objects.requireNonNull(stuck.returned)),
-                alternatives(possibleValues));
+                alternatives(possibleValues)
+                    + (unobservedWrite ? ", or that of a write with no response" : ""));
     if (stuck.access != Access.READ) {
       return reason
           + ", so it should have returned "
