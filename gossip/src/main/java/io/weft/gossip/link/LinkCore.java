@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
  * open for {@link #DUPLICATE_LINGER_MILLIS} to drain.
  *
  * <p>The two ends can still choose differently, because they see handshakes finish at different
- * times and in a different order. With {@link #managingDuplicates}, the end that accepted the later
- * link keeps its duplicate as a standby, and switches to it if the peer closes the other link.
+ * times and in a different order. So the end that accepted the later link keeps its duplicate as a
+ * standby, and switches to it if the peer closes the other link.
  */
 public final class LinkCore {
 
@@ -63,7 +63,6 @@ public final class LinkCore {
 
   private final DialPlan plan;
   private final WorkBudget budget;
-  private boolean managesDuplicates;
 
   /** Creates a core without peers. Outbound link IDs are even, starting at 2. */
   public LinkCore(GossipConfig config, NodeId self, RandomGenerator random) {
@@ -79,11 +78,13 @@ public final class LinkCore {
   }
 
   /**
-   * Turns on standby links, and skips dials that would duplicate a seed's. Embedded members leave
-   * this off, because it would change what their users' recorded simulation seeds replay.
+   * Returns this core.
+   *
+   * @deprecated duplicate links are always managed
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // the library does not depend on Error Prone
   public LinkCore managingDuplicates() {
-    managesDuplicates = true;
     return this;
   }
 
@@ -286,8 +287,7 @@ public final class LinkCore {
     out.linkUp(peer, link.id());
   }
 
-  private void retire(long now, NodeId peer, OpenLink link, boolean accepted) {
-    boolean standby = managesDuplicates && accepted;
+  private void retire(long now, NodeId peer, OpenLink link, boolean standby) {
     long millis = standby ? STANDBY_LINGER_MILLIS * budget.stretch() : DUPLICATE_LINGER_MILLIS;
     duplicates.addLast(new Duplicate(peer, link, standby, now + millis * DialPlan.NANOS_PER_MILLI));
   }
@@ -384,9 +384,9 @@ public final class LinkCore {
       out.close(target.dialId);
       plan.abandonDial(target);
       failed(now, target, "no response within " + DialPlan.DIAL_TIMEOUT_MILLIS + " ms");
-    } else if (managesDuplicates && target.expected == null && isLinkedAt(target.address)) {
+    } else if (target.expected == null && isLinkedAt(target.address)) {
       forgetSeed(target.address);
-    } else if (managesDuplicates && awaitsSeedDial(target)) {
+    } else if (awaitsSeedDial(target)) {
       plan.dialAt(target, now + EXPEDITED_DIAL_MILLIS * DialPlan.NANOS_PER_MILLI);
     } else if (budget.tryStart(now, work, 1)) {
       out.dial(plan.begin(now, target), target.address, target.expected);

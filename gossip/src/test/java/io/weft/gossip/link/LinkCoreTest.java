@@ -47,7 +47,7 @@ class LinkCoreTest {
   }
 
   private LinkCore core(int self, long seed) {
-    return new LinkCore(config, id(self), new Random(seed)).managingDuplicates();
+    return new LinkCore(config, id(self), new Random(seed));
   }
 
   private List<String> step(LinkCore core, long now, LinkInput input) {

@@ -30,6 +30,7 @@ public final class Stepper {
   private boolean inCallback;
 
   private boolean taskKilled;
+  private final List<Runnable> afterTask = new ArrayList<>();
 
   /** The process whose code is running; null for the script's own. */
   private @Nullable VirtualProcess current;
@@ -173,6 +174,11 @@ public final class Stepper {
     taskKilled = true;
   }
 
+  /** Runs an action as soon as the current task returns, before any other event. */
+  void afterTask(Runnable action) {
+    afterTask.add(action);
+  }
+
   boolean taskKilled() {
     return taskKilled;
   }
@@ -207,6 +213,9 @@ public final class Stepper {
       inCallback = false;
       taskKilled = false;
       current = null;
+    }
+    while (!afterTask.isEmpty()) {
+      afterTask.removeFirst().run();
     }
   }
 

@@ -3,9 +3,12 @@ package io.weft.simulator.application;
 import io.weft.simulator.disk.Disk;
 import io.weft.simulator.disk.DiskHealth;
 import io.weft.simulator.fleet.model.HostClock;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,15 @@ public final class VirtualHardware implements Disk.Owner {
   private final HostClock clock = new HostClock(0, 1);
   private @Nullable Disk disk;
   private @Nullable Runnable crashAtSync;
+  private boolean syncMayFail;
+
+  /** The crash that follows a failed sync, when the task ends or next uses the disk. */
+  private @Nullable Runnable crashAfterSync;
+
+  /** How far the wall clock was ahead of its target when the last slew began. */
+  private long slewNanos;
+
+  private long slewStartNanos;
 
   public VirtualHardware(Stepper stepper, RandomGenerator diskRandom, DiskHealth diskHealth) {
     this.diskHealth = diskHealth;
@@ -28,6 +40,17 @@ public final class VirtualHardware implements Disk.Owner {
 
   public HostClock clock() {
     return clock;
+  }
+
+  /** Offsets the wall clock without turning it back: it runs at half speed to lose time. */
+  public void slewClock(long byMillis) {
+    slewNanos = Math.max(0, remainingSlewNanos() - TimeUnit.MILLISECONDS.toNanos(byMillis));
+    slewStartNanos = nanoTime();
+    clock.jump(byMillis);
+  }
+
+  private long remainingSlewNanos() {
+    return slewNanos == 0 ? 0 : Math.max(0, slewNanos - (nanoTime() - slewStartNanos) / 2);
   }
 
   long nanoTime() {
@@ -54,33 +77,60 @@ public final class VirtualHardware implements Disk.Owner {
   /** Sets what crashes the host when its application next syncs; null for nothing. */
   public void crashAtSync(@Nullable Runnable crash) {
     crashAtSync = crash;
+    syncMayFail = false;
+  }
+
+  /** Lets the seed decide whether the sync that {@link #crashAtSync} awaits returns EIO first. */
+  public void letSyncFail() {
+    syncMayFail = true;
   }
 
   /** Loses or tears unsynced writes, and describes each loss. */
   public List<String> crash() {
     crashAtSync = null;
-    return disk == null ? List.of() : disk.crash(diskRandom);
+    List<String> losses = new ArrayList<>();
+    if (crashAfterSync != null) {
+      crashAfterSync = null;
+      losses.add("the sync threw an IOException first");
+    }
+    if (disk != null) {
+      losses.addAll(disk.crash(diskRandom));
+    }
+    return losses;
   }
 
   @Override
   public Instant now() {
-    return START.plusNanos(nanoTime()).plusMillis(clock.jumpedMillis());
+    return START.plusNanos(nanoTime() + remainingSlewNanos()).plusMillis(clock.jumpedMillis());
   }
 
   @Override
   public void beforeAccess() {
     stepper.threads().check();
     if (stepper.taskKilled()) {
+      crashIfSyncFailed();
       throw new Error("the host crashed during this task");
     }
   }
 
   @Override
-  public void beforeSync() {
+  public void beforeSync() throws IOException {
     if (crashAtSync != null && stepper.inCallback()) {
+      if (syncMayFail && diskHealth.failsBeforeCrash()) {
+        crashAfterSync = crashAtSync;
+        stepper.killTask();
+        stepper.afterTask(this::crashIfSyncFailed);
+        throw new IOException(DiskHealth.EIO);
+      }
       crashAtSync.run();
       stepper.killTask();
       beforeAccess();
+    }
+  }
+
+  private void crashIfSyncFailed() {
+    if (crashAfterSync != null) {
+      crashAfterSync.run();
     }
   }
 }

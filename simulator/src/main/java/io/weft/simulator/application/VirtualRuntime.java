@@ -30,6 +30,7 @@ public final class VirtualRuntime implements MemberRuntime {
   private final Environment environment;
   private final Stepper stepper;
   private final RandomGenerator random;
+  private final Dispatcher dispatcher;
   private @Nullable FabricTransport transport;
   private @Nullable Membership membership;
 
@@ -38,6 +39,7 @@ public final class VirtualRuntime implements MemberRuntime {
     this.environment = process.environment();
     this.stepper = process.stepper();
     this.random = process.stream("membership");
+    this.dispatcher = new Dispatcher(process);
   }
 
   public VirtualProcess process() {
@@ -63,6 +65,11 @@ public final class VirtualRuntime implements MemberRuntime {
     return transport != null && transport.door() != FabricHost.Door.CLOSED
         ? Optional.ofNullable(membership)
         : Optional.empty();
+  }
+
+  /** Makes the messages that arrive at the current instant start their handlers in order. */
+  public void keepOrder() {
+    dispatcher.keepOrder();
   }
 
   public void crash() {
@@ -122,7 +129,7 @@ public final class VirtualRuntime implements MemberRuntime {
 
   @Override
   public void spawn(String name, Runnable task) {
-    process.after(0, task);
+    dispatcher.dispatch(name, task);
   }
 
   @Override

@@ -37,7 +37,7 @@ public final class Disk extends FileSystem {
     void beforeAccess();
 
     /** May crash the host, and then throws. */
-    void beforeSync();
+    void beforeSync() throws IOException;
   }
 
   private static final long CAPACITY_BYTES = 1L << 30;

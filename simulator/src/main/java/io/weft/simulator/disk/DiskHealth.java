@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /** A disk's active faults, which may overlap, and the errors that they cause. */
 public final class DiskHealth {
   private static final String ENOSPC = "No space left on device";
-  private static final String EIO = "Input/output error";
+  public static final String EIO = "Input/output error";
 
   private final List<DiskFault> active = new ArrayList<>();
   private final RandomGenerator random;
@@ -28,6 +28,11 @@ public final class DiskHealth {
     } else {
       active.remove(fault);
     }
+  }
+
+  /** Decides whether the application sees its last sync fail before the host crashes. */
+  public boolean failsBeforeCrash() {
+    return random.nextBoolean();
   }
 
   /** Throws unless the disk accepts a change, which may need space. */

@@ -3,7 +3,10 @@ package io.weft.simulator.junit;
 import io.weft.simulator.scenario.RandomKind;
 import java.util.List;
 
-/** A kind of {@linkplain Cluster#randomFaults random fault}. */
+/**
+ * A kind of {@linkplain Cluster#randomFaults random fault}. Later releases add no constants, so
+ * {@code values()} keeps its meaning.
+ */
 public enum Fault {
   /** Splits the hosts into two groups. */
   PARTITION(RandomKind.PARTITION),
@@ -19,13 +22,17 @@ public enum Fault {
   CRASH(RandomKind.CRASH),
   /**
    * Crashes some hosts {@linkplain MemberCluster#crashAtSync during their next sync}, and restarts
-   * them later. Weft's agents crash at once.
+   * them later. Half of these syncs throw an {@code IOException} first. The host then crashes when
+   * that task ends or next uses the disk, and what the task throws is ignored. Weft's agents crash
+   * at once.
    */
   CRASH_AT_SYNC(RandomKind.FULL_DISK),
   /** Pauses some hosts' processes. */
   PAUSE(RandomKind.PAUSE),
   /**
-   * Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end.
+   * Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end. In
+   * a call that passes every kind of fault, a clock loses time by running at half speed instead of
+   * stepping back.
    */
   CLOCK_JUMP(RandomKind.CLOCK_JUMP),
   /** Runs some hosts' clocks and timers up to 5% fast or slow. */

@@ -120,6 +120,15 @@ public final class FaultInjector {
     return span.report("fault")::lift;
   }
 
+  /** Injects a clock jump whose backward steps, also the one that ends it, are slewed. */
+  public Runnable slew(FaultSpec.ClockJump jump) {
+    Span span =
+        begin(jump, () -> jump.hosts().forEach(host -> testbed.slewClock(host, -jump.byMillis())));
+    testbed.injecting(jump);
+    jump.hosts().forEach(host -> testbed.slewClock(host, jump.byMillis()));
+    return span.report("fault")::lift;
+  }
+
   private void apply(FaultSpec fault, boolean on) {
     switch (fault) {
       case FaultSpec.ClockJump jump ->
@@ -147,13 +156,25 @@ public final class FaultInjector {
   }
 
   public Runnable hold(int from, int to) {
+    return hold(from, to, () -> {});
+  }
+
+  private Runnable hold(int from, int to, Runnable onRelease) {
     HeldMessages held = testbed.environment().fabric().held();
     testbed.injecting(new FaultSpec.Isolate(nowMillis(), 0, List.of(from)));
     held.hold(from, to, true);
     String text = "hold {from: " + from + ", to: " + to + "}";
-    return begin(new Span(HOLD, List.of(from, to), text, () -> held.hold(from, to, false)))
-            .report("fault")
-        ::lift;
+    Runnable undo =
+        () -> {
+          held.hold(from, to, false);
+          onRelease.run();
+        };
+    return begin(new Span(HOLD, List.of(from, to), text, undo)).report("fault")::lift;
+  }
+
+  /** Holds messages whose handlers then start in order, so that a script can stage that order. */
+  public void holdInOrder(int from, int to) {
+    hold(from, to, () -> testbed.keepOrder(to));
   }
 
   public void release(int from, int to) {
@@ -220,6 +241,13 @@ public final class FaultInjector {
       }
       crashed.forEach(Span::lift);
     };
+  }
+
+  /** Like {@link #crashAtSync}, but the sync may fail first, and the task may react to that. */
+  public Runnable failOrCrashAtSync(int host) {
+    Runnable lift = crashAtSync(host);
+    testbed.letSyncFail(host);
+    return lift;
   }
 
   private Span beginCrash(int host, String moment) {

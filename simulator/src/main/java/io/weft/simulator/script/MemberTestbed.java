@@ -104,6 +104,21 @@ public final class MemberTestbed implements Testbed {
   }
 
   @Override
+  public void letSyncFail(int host) {
+    hardware(host).letSyncFail();
+  }
+
+  @Override
+  public void slewClock(int host, long byMillis) {
+    hardware(host).slewClock(byMillis);
+  }
+
+  @Override
+  public void keepOrder(int host) {
+    Optional.ofNullable(running.get(host)).ifPresent(VirtualRuntime::keepOrder);
+  }
+
+  @Override
   public void failDisk(int host, DiskFault fault, boolean on) {
     hardware(host).diskHealth().set(fault, on);
   }

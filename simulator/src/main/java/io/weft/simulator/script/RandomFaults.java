@@ -41,8 +41,12 @@ public final class RandomFaults {
     this.plan = given == null ? new ArrayList<>() : given;
   }
 
-  /** Opens a window now. Every fault in it ends with it at the latest. */
-  public void schedule(long millis, List<RandomKind> kinds) {
+  /**
+   * Opens a window now. Every fault in it ends with it at the latest.
+   *
+   * @param slewsClocks whether clock jumps must never turn a clock back
+   */
+  public void schedule(long millis, List<RandomKind> kinds, boolean slewsClocks) {
     long from = plannedMillis;
     long until = from + millis;
     plannedMillis = until;
@@ -65,20 +69,21 @@ public final class RandomFaults {
             (fault.atMillis() - from) * NANOS_PER_MILLI,
             () -> {
               if (epoch == cancellations) {
-                inject(fault, forMillis);
+                inject(fault, forMillis, slewsClocks);
               }
             });
       }
     }
   }
 
-  private void inject(FaultSpec fault, long forMillis) {
+  private void inject(FaultSpec fault, long forMillis, boolean slewsClocks) {
     List<Runnable> undo =
         switch (fault) {
           case FaultSpec.Crash f -> onRunning(f.hosts(), injector::crash);
           case FaultSpec.Pause f -> onRunning(f.hosts(), injector::pause);
+          case FaultSpec.ClockJump f when slewsClocks -> List.of(injector.slew(f));
           // Scenarios lack the next two faults, so a plan stores each as its closest relative.
-          case FaultSpec.FullDisk f -> onRunning(f.hosts(), injector::crashAtSync);
+          case FaultSpec.FullDisk f -> onRunning(f.hosts(), injector::failOrCrashAtSync);
           case FaultSpec.Reorder f -> f.hosts().stream().flatMap(this::holdAllFrom).toList();
           default -> List.of(injector.inject(fault));
         };

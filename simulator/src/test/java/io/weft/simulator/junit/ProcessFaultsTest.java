@@ -99,7 +99,7 @@ class ProcessFaultsTest {
               cluster.resume(1);
               cluster.advance(ofSeconds(3));
               assertThat(ticker.ticks.get(3) - ticker.ticks.get(2)).isEqualTo(2_500);
-              assertThat(ticker.received).startsWith(4, 5);
+              assertThat(ticker.received).containsExactlyInAnyOrder(4, 5, 6, 7, 8);
 
               cluster.pause(1);
               cluster.advance(ofMinutes(1));

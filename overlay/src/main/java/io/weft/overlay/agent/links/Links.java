@@ -112,8 +112,7 @@ public final class Links {
     this.fence = new InstanceFence(context.self);
 
     this.core =
-        new LinkCore(context.options.gossip(), context.self, context.random, context.budget)
-            .managingDuplicates();
+        new LinkCore(context.options.gossip(), context.self, context.random, context.budget);
   }
 
   public void step(LinkInput input) {
