@@ -35,10 +35,14 @@ public record Failure(Violation violation, Throwable cause) {
   /** The location of an error in user code, such as " at Shop.java:12"; empty if unknown. */
   static String location(Throwable error) {
     return Stream.of(error.getStackTrace())
-        .filter(frame -> LIBRARIES.stream().noneMatch(frame.getClassName()::startsWith))
+        .filter(frame -> isUserCode(frame.getClassName()))
         .findFirst()
         .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
         .orElse("");
+  }
+
+  static boolean isUserCode(String className) {
+    return LIBRARIES.stream().noneMatch(className::startsWith);
   }
 
   public String describe() {

@@ -15,6 +15,27 @@ enum JdkCall {
   STAGE_FAILED("util.concurrent.CompletableFuture encodeThrowable"),
   DELAYED_EXECUTE("util.concurrent.CompletableFuture$DelayedExecutor execute nanoDelay executor"),
   FORK_JOIN_EXECUTE("util.concurrent.ForkJoinPool execute"),
+  FORK_JOIN_SUBMIT("util.concurrent.ForkJoinPool poolSubmit|externalSubmit factory"),
+  SCHEDULE(
+      "util.concurrent.ScheduledThreadPoolExecutor schedule(AtFixedRate|WithFixedDelay)?",
+      "util.concurrent.ForkJoinPool schedule(AtFixedRate|WithFixedDelay)?"),
+  SHUTDOWN(
+      "util.concurrent.ScheduledThreadPoolExecutor shutdown",
+      "util.concurrent.ForkJoinPool shutdown|close"),
+  SHUTDOWN_NOW("util.concurrent.ScheduledThreadPoolExecutor shutdownNow"),
+  /** This and the next are hooked in their callers: see {@link ClockCallSites}. */
+  NANO_TIME,
+  CURRENT_TIME_MILLIS,
+  CURRENT_INSTANT("time.Clock currentInstant"),
+  SET_SEED("util.Random setSeed", "util.Random <init>\\(J\\)V"),
+  CREATE_UNSEEDED("util.Random <init>\\(\\)V"),
+  RANDOM_BITS("util.Random next"),
+  RANDOM_GAUSSIAN("util.Random nextGaussian"),
+  RANDOM_BYTES("util.Random nextBytes"),
+  RANDOM_DOUBLE("lang.Math random", "lang.StrictMath random"),
+  /** Also the default seed of each of the {@link #GENERATORS}. */
+  RANDOM_LONG("util.concurrent.ThreadLocalRandom nextSeed"),
+  SECURE_BYTES("security.SecureRandom nextBytes\\(\\[B\\)V algorithm"),
   POLL(
       "util.concurrent.CompletableFuture isDone|getNow",
       "util.concurrent.FutureTask isDone",
@@ -24,7 +45,6 @@ enum JdkCall {
   USE_POOL(
       "util.concurrent.ThreadPoolExecutor execute",
       "util.concurrent.ThreadPerTaskExecutor start",
-      "util.concurrent.ForkJoinPool poolSubmit|externalSubmit",
       "util.concurrent.ForkJoinTask fork"),
   USE_TIMER(
       "util.Timer sched",
@@ -35,10 +55,25 @@ enum JdkCall {
       "util.concurrent.locks.AbstractQueuedSynchronizer$ConditionObject await\\w*"),
   PARK("util.concurrent.locks.LockSupport park\\w*");
 
+  /** The generators that take their default seed from a global counter. */
+  private static final List<String> GENERATORS =
+      List.of(
+          "java.util.SplittableRandom",
+          "jdk.internal.random.L32X64MixRandom",
+          "jdk.internal.random.L64X128MixRandom",
+          "jdk.internal.random.L64X128StarStarRandom",
+          "jdk.internal.random.L64X256MixRandom",
+          "jdk.internal.random.L64X1024MixRandom",
+          "jdk.internal.random.L128X128MixRandom",
+          "jdk.internal.random.L128X256MixRandom",
+          "jdk.internal.random.L128X1024MixRandom",
+          "jdk.internal.random.Xoroshiro128PlusPlus",
+          "jdk.internal.random.Xoshiro256PlusPlus");
+
   @SuppressWarnings("ImmutableEnumChecker") // List.of
   private final List<String> targets;
 
-  /** Each target is a class below {@code java}, a pattern of method names, and fields to pass. */
+  /** Each target is a class below {@code java}, a pattern of names or signatures, and fields to pass. */
   JdkCall(String... targets) {
     this.targets = List.of(targets);
   }
@@ -53,10 +88,15 @@ enum JdkCall {
         for (String field : words.subList(2, words.size())) {
           fields.add(owner.getDeclaredField(field));
         }
+        String methods = words.get(1).contains("\\(") ? words.get(1) : "(" + words.get(1) + ")\\(.*";
         sites
             .computeIfAbsent(owner, _ -> new ArrayList<>())
-            .add(new JdkHooks.Site(call.name(), "(" + words.get(1) + ")\\(.*", fields));
+            .add(new JdkHooks.Site(call.name(), methods, fields));
       }
+    }
+    var seed = new JdkHooks.Site(RANDOM_LONG.name(), "<init>\\(\\)V", List.of(), "getAndAdd");
+    for (String generator : GENERATORS) {
+      sites.put(Class.forName(generator, false, null), List.of(seed));
     }
     return sites;
   }

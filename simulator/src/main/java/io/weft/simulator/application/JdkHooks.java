@@ -3,8 +3,15 @@ package io.weft.simulator.application;
 import static java.lang.constant.ConstantDescs.CD_Long;
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_long;
-import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.CD_Boolean;
+import static java.lang.constant.ConstantDescs.CD_Number;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_boolean;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
 
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassTransform;
@@ -35,11 +42,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The callback gets a tag and an array: the receiver (null if static), the arguments and any
  * requested fields. Integral values arrive as {@code Long}. If it returns true, the method returns
- * at once, with its receiver as the result if it has one.
+ * at once, with the array's first element as its result. A constructor calls back at its end.
  */
 final class JdkHooks {
   private static final ClassDesc CALLBACK = ClassDesc.of(BiPredicate.class.getName());
   private static final String FIELD = "callback";
+  private static final MethodTypeDesc TEST = MethodTypeDesc.of(CD_boolean, CD_Object, CD_Object);
+  private static final MethodTypeDesc FILTER = MethodTypeDesc.of(CD_long, CD_long, CD_String);
+
+  /** The start of the bridge class's name. */
+  static final String BRIDGE = "java.util.concurrent.locks.WeftHook";
 
   private final Instrumentation instrumentation = ByteBuddyAgent.install();
 
@@ -50,8 +62,14 @@ final class JdkHooks {
    * The methods to intercept.
    *
    * @param methods a regular expression for the name and descriptor
+   * @param filtered if set, the callback instead gets the {@code long} that each call of this name
+   *     returns within those methods, and may replace it
    */
-  record Site(String tag, String methods, List<Field> fields) {}
+  record Site(String tag, String methods, List<Field> fields, @Nullable String filtered) {
+    Site(String tag, String methods, List<Field> fields) {
+      this(tag, methods, fields, null);
+    }
+  }
 
   JdkHooks(BiPredicate<String, Object[]> callback) throws ReflectiveOperationException {
     Class<?> neighbor = Class.forName("java.util.concurrent.locks.LockSupport");
@@ -63,12 +81,45 @@ final class JdkHooks {
         Set.of(),
         Map.of());
     // Several class loaders may each have a copy of the simulator.
-    bridge = ClassDesc.of(neighbor.getPackageName(), "WeftHook" + System.identityHashCode(this));
-    int flags = ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC | ClassFile.ACC_VOLATILE;
+    bridge = ClassDesc.of(BRIDGE + System.identityHashCode(this));
     MethodHandles.privateLookupIn(neighbor, MethodHandles.lookup())
-        .defineClass(ClassFile.of().build(bridge, type -> type.withField(FIELD, CALLBACK, flags)))
+        .defineClass(ClassFile.of().build(bridge, this::buildBridge))
         .getField(FIELD)
         .set(null, callback);
+  }
+
+  private void buildBridge(ClassBuilder type) {
+    int flags = ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC;
+    type.withField(FIELD, CALLBACK, flags | ClassFile.ACC_VOLATILE);
+    type.withMethodBody(
+        "filter",
+        FILTER,
+        flags,
+        code -> {
+          code.iconst_1().anewarray(CD_Object).dup().astore(3).iconst_0().lload(0);
+          Prologue.store(code, TypeKind.LONG);
+          code.getstatic(bridge, FIELD, CALLBACK).aload(2).aload(3);
+          code.invokeinterface(CALLBACK, "test", TEST).pop();
+          Prologue.returnFirst(code.aload(3), CD_long);
+        });
+    MethodTypeDesc clock = MethodTypeDesc.of(CD_long);
+    for (String name : ClockCallSites.METHODS) {
+      String tag = (name.equals("nanoTime") ? JdkCall.NANO_TIME : JdkCall.CURRENT_TIME_MILLIS).name();
+      type.withMethodBody(
+          name,
+          clock,
+          flags,
+          code ->
+              code.invokestatic(ClassDesc.of("java.lang.System"), name, clock)
+                  .loadConstant(tag)
+                  .invokestatic(bridge, "filter", FILTER)
+                  .lreturn());
+    }
+  }
+
+  /** Passes the results of {@code System}'s two clocks through the callback. */
+  void interceptClocks() {
+    ClockCallSites.redirect(instrumentation, bridge.packageName() + "." + bridge.displayName());
   }
 
   /** Throws unless every site was found and rewritten. */
@@ -144,6 +195,16 @@ final class JdkHooks {
       implements CodeTransform {
     @Override
     public void atStart(CodeBuilder code) {
+      if (site.filtered() == null && !isConstructor()) {
+        callBack(code);
+      }
+    }
+
+    private boolean isConstructor() {
+      return method.methodName().equalsString(INIT_NAME);
+    }
+
+    private void callBack(CodeBuilder code) {
       MethodTypeDesc type = method.methodTypeSymbol();
       ClassDesc owner = method.parent().orElseThrow().thisClass().asSymbol();
       code.getstatic(bridge, FIELD, CALLBACK).loadConstant(site.tag());
@@ -161,18 +222,25 @@ final class JdkHooks {
         code.dup().loadConstant(index++).aload(0).getfield(owner, field.getName(), fieldType);
         store(code, TypeKind.from(fieldType));
       }
-      code.invokeinterface(
-          CALLBACK, "test", MethodTypeDesc.of(TypeKind.BOOLEAN.upperBound(), CD_Object, CD_Object));
-      if (type.returnType().equals(CD_void)) {
-        code.ifThen(CodeBuilder::return_);
-      } else if (type.returnType().equals(owner)) {
-        code.ifThen(skip -> skip.aload(0).areturn());
-      } else {
-        code.pop();
-      }
+      int values = code.allocateLocal(TypeKind.REFERENCE);
+      code.dup().astore(values).invokeinterface(CALLBACK, "test", TEST);
+      code.ifThen(skip -> returnFirst(skip.aload(values), type.returnType()));
     }
 
-    private static void store(CodeBuilder code, TypeKind kind) {
+    /** Returns the first element of the array on the stack. */
+    static void returnFirst(CodeBuilder code, ClassDesc type) {
+      TypeKind kind = TypeKind.from(type);
+      code.iconst_0().aaload();
+      if (kind == TypeKind.REFERENCE) {
+        code.checkcast(type);
+      } else if (kind != TypeKind.VOID) {
+        ClassDesc box = kind == TypeKind.BOOLEAN ? CD_Boolean : CD_Number;
+        code.checkcast(box).invokevirtual(box, type.displayName() + "Value", MethodTypeDesc.of(type));
+      }
+      code.return_(kind);
+    }
+
+    static void store(CodeBuilder code, TypeKind kind) {
       if (kind != TypeKind.REFERENCE) {
         code.conversion(kind, TypeKind.LONG)
             .invokestatic(CD_Long, "valueOf", MethodTypeDesc.of(CD_Long, CD_long));
@@ -182,7 +250,14 @@ final class JdkHooks {
 
     @Override
     public void accept(CodeBuilder code, CodeElement element) {
+      if (element instanceof ReturnInstruction && isConstructor() && site.filtered() == null) {
+        callBack(code);
+      }
       code.with(element);
+      if (element instanceof InvokeInstruction call
+          && call.name().stringValue().equals(site.filtered())) {
+        code.loadConstant(site.tag()).invokestatic(bridge, "filter", FILTER);
+      }
     }
   }
 }

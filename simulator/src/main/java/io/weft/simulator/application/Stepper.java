@@ -23,6 +23,7 @@ public final class Stepper {
   private final World world;
   private final Journal journal;
   private final ThreadGuard threads = new ThreadGuard();
+  private final Warnings warnings = new Warnings(this);
   private final List<Check> checks = new ArrayList<>();
   private @Nullable Failure failure;
 
@@ -38,6 +39,7 @@ public final class Stepper {
   private @Nullable Throwable origin;
   private long lastPollNanos;
   private int polls;
+  private long tasksRun;
   private long lastTaskNanos;
   private int tasksAtOneTime;
 
@@ -107,11 +109,23 @@ public final class Stepper {
   /** Fails the run at the caller's line. Returns an error, which retry loops do not catch. */
   AssertionError abort(String message) {
     IllegalStateException cause = new IllegalStateException(message);
-    if (origin != null) {
-      cause.setStackTrace(origin.getStackTrace());
-    }
+    cause.setStackTrace(caller().getStackTrace());
     fail(cause);
     return new AssertionError(message, cause);
+  }
+
+  /** The stack to blame for the current call. */
+  Throwable caller() {
+    return origin == null ? new Throwable() : origin;
+  }
+
+  /** Changes whenever application code starts to run. */
+  long tasksRun() {
+    return tasksRun;
+  }
+
+  public Warnings warnings() {
+    return warnings;
   }
 
   public Journal journal() {
@@ -204,6 +218,7 @@ public final class Stepper {
   public void runApplication(@Nullable VirtualProcess process, Runnable task) {
     current = process;
     polls = 0;
+    tasksRun++;
     inCallback = true;
     try {
       task.run();

@@ -91,6 +91,7 @@ public final class ThreadGuard {
         dispatch("", new Object[0]); // links it now, because class loading may call a hook
         JdkHooks created = new JdkHooks(ThreadGuard::dispatch);
         created.intercept(JdkCall.sites());
+        created.interceptClocks();
         hooks = created;
       } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
         throw new IllegalStateException(

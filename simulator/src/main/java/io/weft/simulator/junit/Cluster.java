@@ -2,6 +2,7 @@ package io.weft.simulator.junit;
 
 import io.weft.gossip.MemberState;
 import io.weft.simulator.application.Stepper;
+import io.weft.simulator.application.Warnings;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -30,6 +31,10 @@ public abstract class Cluster {
     this.stepper = run.testbed().stepper();
     this.all = environment.scenario().hosts().stream().map(ScenarioHost::number).toList();
     this.random = environment.world().random().stream("script", 0);
+  }
+
+  final Warnings warnings() {
+    return stepper.warnings();
   }
 
   /** Returns the numbers of all hosts. */

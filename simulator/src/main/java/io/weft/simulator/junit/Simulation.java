@@ -9,6 +9,10 @@ import io.weft.simulator.script.SeedRunner;
 import io.weft.simulator.script.Testbed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.LinkedHashSet;
+import java.util.function.Consumer;
+import io.weft.simulator.application.Warnings;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -111,6 +115,22 @@ public final class Simulation<C extends Cluster> {
   }
 
   /**
+   * Returns a copy that fails instead of printing a warning, if a host's code uses a real thread
+   * pool or timer, or waits where virtual time cannot pass.
+   */
+  public Simulation<C> strict() {
+    return new Simulation<C>(
+        script -> runners.apply(prepared(Warnings::failOnWarning, script)), firstSeed, seeds, reports);
+  }
+
+  private Script<C> prepared(Consumer<Warnings> setting, Script<? super C> script) {
+    return cluster -> {
+      setting.accept(cluster.warnings());
+      script.run(cluster);
+    };
+  }
+
+  /**
    * Runs the script on a new cluster for each seed, or only for the seed in the system property
    * {@code weft.seed}. The first seed and a failing one run again, to check determinism.
    *
@@ -124,9 +144,11 @@ public final class Simulation<C extends Cluster> {
     String name =
         (caller.getClassName().replaceFirst(".*\\.", "") + "." + method).replaceAll("[^\\w.]", "-");
     String only = System.getProperty(SeedRunner.SEED_PROPERTY);
+    Set<String> printed = new LinkedHashSet<>();
+    SeedRunner<?> runner = runners.apply(prepared(warnings -> warnings.deduplicateWith(printed), script));
     return only == null
-        ? runners.apply(script).run(name, firstSeed, seeds, reports)
-        : runners.apply(script).run(name, parseSeed(only), 1, reports);
+        ? runner.run(name, firstSeed, seeds, reports)
+        : runner.run(name, parseSeed(only), 1, reports);
   }
 
   private static long parseSeed(String text) {

@@ -1,0 +1,138 @@
+package io.weft.simulator.application;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs what a host submits to a fork-join or scheduled pool as its own tasks. Libraries share such
+ * pools across the JVM, so a task belongs to the process that submitted it.
+ */
+final class VirtualPools {
+  private final Stepper stepper;
+  private final RealWork realWork;
+  private final List<Substitute> substitutes = new ArrayList<>();
+
+  /** Tasks without a delay that have not started. */
+  private final Deque<Ready> ready = new ArrayDeque<>();
+
+  private record Substitute(Object pool, VirtualProcess process, VirtualScheduler scheduler) {}
+
+  private static final class Ready {
+    final @Nullable VirtualProcess process;
+    final Runnable task;
+
+    Ready(@Nullable VirtualProcess process, Runnable task) {
+      this.process = process;
+      this.task = task;
+    }
+  }
+
+  VirtualPools(Stepper stepper, RealWork realWork) {
+    this.stepper = stepper;
+    this.realWork = realWork;
+  }
+
+  /** Runs a task for the current process, or for the script. */
+  void execute(Runnable task) {
+    Ready entry = new Ready(stepper.current(), task);
+    stepper.schedule(
+        0,
+        () -> {
+          if (ready.remove(entry)) {
+            task.run();
+          }
+        });
+    add(entry);
+  }
+
+  private void add(Ready entry) {
+    ready.add(entry);
+    if (realWork.startedByThisTask()) {
+      runReady(); // whether this task will wait depends on a race, so a wait must not run tasks
+    }
+  }
+
+  /** Handles a call of one of {@code ScheduledExecutorService}'s four methods. */
+  boolean schedule(VirtualProcess process, Object[] values) {
+    ExecutorService pool = (ExecutorService) values[0];
+    if (pool.isShutdown() || values[1] == null) {
+      return false; // the JDK throws
+    }
+    VirtualScheduler scheduler = substitute(pool, process);
+    TimeUnit unit = (TimeUnit) values[values.length - 1];
+    long delay = (long) values[2];
+    if (values[3] instanceof Long period) {
+      values[0] = scheduler.scheduleAtFixedRate((Runnable) values[1], delay, period, unit);
+      return true;
+    }
+    // As a callable, its exception goes to the future, as it would in the real pool.
+    Callable<?> body =
+        values[1] instanceof Callable<?> callable
+            ? callable
+            : Executors.callable((Runnable) values[1]);
+    ScheduledFuture<?> future = scheduler.schedule(body, delay, unit);
+    if (delay <= 0) {
+      Ready entry = new Ready(process, (Runnable) future); // a second run() does nothing
+      process.after(0, () -> ready.remove(entry));
+      add(entry);
+    }
+    values[0] = future;
+    return true;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same pool
+  private VirtualScheduler substitute(Object pool, VirtualProcess process) {
+    substitutes.removeIf(each -> !each.process().alive());
+    for (Substitute each : substitutes) {
+      if (each.pool() == pool && each.process().equals(process)) {
+        return each.scheduler();
+      }
+    }
+    substitutes.add(new Substitute(pool, process, new VirtualScheduler(process)));
+    return substitutes.getLast().scheduler();
+  }
+
+  /** The real pool terminates at once, so an orderly shutdown first runs the tasks that are due. */
+  @SuppressWarnings("ReferenceEquality") // the same pool
+  void shutDown(Object pool, boolean now) {
+    if (!now) {
+      runReady();
+    }
+    for (Substitute each : List.copyOf(substitutes)) {
+      if (each.pool() != pool) {
+        continue;
+      }
+      if (now) {
+        each.scheduler().shutdownNow();
+      } else {
+        each.scheduler().shutdown();
+      }
+    }
+  }
+
+  /**
+   * Runs the caller's ready tasks on its stack, since it may be about to wait for one of them.
+   *
+   * @return false if there were none
+   */
+  boolean runReady() {
+    VirtualProcess process = stepper.current();
+    boolean ran = false;
+    for (Ready entry : List.copyOf(ready)) {
+      if (Objects.equals(entry.process, process) && ready.remove(entry)) {
+        entry.task.run();
+        ran = true;
+      }
+    }
+    return ran;
+  }
+}

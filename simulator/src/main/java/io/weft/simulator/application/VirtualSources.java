@@ -1,0 +1,144 @@
+package io.weft.simulator.application;
+
+import java.lang.StackWalker.StackFrame;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a host's code its own clocks and seeded random numbers through the JDK's static sources.
+ *
+ * <p>Each calling method has its own random stream, and no number enters the journal. Otherwise a
+ * library that initializes itself once per JVM would make the first run differ from its replay.
+ */
+final class VirtualSources {
+  /** Keys must be secret, and the names of real files must differ between runs. */
+  private static final List<String> NEED_REAL_RANDOMNESS =
+      List.of("com.sun.crypto.", "javax.crypto.", "java.io.File", "java.nio.file.TempFileHelper");
+
+  private static final String THREAD_LOCAL = "java.util.concurrent.ThreadLocalRandom";
+
+  private final Stepper stepper;
+  private final Map<Site, RandomGenerator> streams = new LinkedHashMap<>();
+
+  /** The stream that replaces each {@code Random}; empty if this run gave it a seed. */
+  private final IdentityHashMap<Object, Optional<RandomGenerator>> replacements =
+      new IdentityHashMap<>();
+
+  private boolean hostReadClock;
+  private boolean warnedOfRealClock;
+
+  private record Site(VirtualProcess process, String method) {}
+
+  VirtualSources(Stepper stepper) {
+    this.stepper = stepper;
+  }
+
+  boolean readClock(JdkCall call, Object[] values) {
+    VirtualProcess process = stepper.current();
+    if (process == null) {
+      if (hostReadClock && !warnedOfRealClock && !VirtualJdk.calledByInfrastructure()) {
+        warnedOfRealClock = true;
+        stepper
+            .warnings()
+            .add(
+                "the script reads the real clock here, while hosts read their own: submit calls of the service to the host's scheduler()");
+      }
+      return false;
+    }
+    hostReadClock = hostReadClock || !VirtualJdk.calledByInfrastructure();
+    values[0] =
+        switch (call) {
+          case NANO_TIME -> process.hardware().nanoTime();
+          case CURRENT_TIME_MILLIS -> process.hardware().now().toEpochMilli();
+          default -> process.hardware().now();
+        };
+    return true;
+  }
+
+  boolean generate(JdkCall call, Object[] values) {
+    Object source = values[0];
+    return switch (call) {
+      case SET_SEED -> {
+        replacements.put(source, Optional.empty());
+        yield false;
+      }
+      case CREATE_UNSEEDED -> { // follows SET_SEED, because Random() calls Random(long)
+        replacements.remove(source);
+        yield false;
+      }
+      case RANDOM_BITS ->
+          answer(values, replacement(source), random -> random.nextInt() >>> (32 - (long) values[1]));
+      case RANDOM_GAUSSIAN -> // the JDK's method would keep a spare value for the next run
+          switch (source.getClass().getName()) {
+            case "java.util.Random" -> answer(values, replacement(source), RandomGenerator::nextGaussian);
+            case THREAD_LOCAL -> answer(values, callersStream(), RandomGenerator::nextGaussian);
+            default -> false;
+          };
+      case RANDOM_BYTES -> // one stack walk, instead of one for every four bytes
+          source.getClass().getName().equals(THREAD_LOCAL) && fill((byte[]) values[1], callersStream());
+      case SECURE_BYTES ->
+          // Code that seeds SHA1PRNG relies on its output.
+          !"SHA1PRNG".equals(values[2]) && fill((byte[]) values[1], callersStream());
+      case RANDOM_DOUBLE -> answer(values, callersStream(), RandomGenerator::nextDouble);
+      default -> answer(values, callersStream(), RandomGenerator::nextLong);
+    };
+  }
+
+  private static boolean answer(
+      Object[] values, @Nullable RandomGenerator random, Function<RandomGenerator, Number> next) {
+    if (random != null) {
+      values[0] = next.apply(random);
+    }
+    return random != null;
+  }
+
+  private static boolean fill(byte[] bytes, @Nullable RandomGenerator random) {
+    if (random != null) {
+      random.nextBytes(bytes);
+    }
+    return random != null;
+  }
+
+  /** Also replaces a generator from before the run, such as a static one, whose state is stale. */
+  private @Nullable RandomGenerator replacement(Object random) {
+    if (stepper.current() == null) {
+      return null;
+    }
+    Optional<RandomGenerator> known = replacements.get(random);
+    if (known != null) {
+      return known.orElse(null);
+    }
+    RandomGenerator stream = callersStream();
+    if (stream != null) {
+      replacements.put(random, Optional.of(stream));
+    }
+    return stream;
+  }
+
+  /** Null unless the caller is a host's own code. */
+  private @Nullable RandomGenerator callersStream() {
+    VirtualProcess process = stepper.current();
+    if (process == null) {
+      return null;
+    }
+    String caller = null;
+    for (StackFrame frame : VirtualJdk.applicationFrames()) {
+      String type = frame.getClassName();
+      if (VirtualJdk.isInfrastructure(frame)
+          || NEED_REAL_RANDOMNESS.stream().anyMatch(type::startsWith)) {
+        return null;
+      }
+      if (caller == null && Failure.isUserCode(type)) {
+        caller = type + "." + frame.getMethodName();
+      }
+    }
+    return streams.computeIfAbsent(
+        new Site(process, String.valueOf(caller)), site -> process.stream("jdk " + site.method()));
+  }
+}
