@@ -73,11 +73,13 @@
     <assertj.version>3.27.7</assertj.version>
     <atomix.version>3.1.12</atomix.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <caffeine.version>3.2.2</caffeine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
     <errorprone.version>2.49.0</errorprone.version>
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <fabric8.version>7.9.0</fabric8.version>
+    <failsafe.version>3.3.2</failsafe.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <guava.version>33.8.0-jre</guava.version>
     <jackson.version>2.23.1</jackson.version>

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -61,6 +62,10 @@ final class RealWork {
     }
     settled = idle == IDLE_POLLS;
     return done.getAsBoolean();
+  }
+
+  static boolean isForkJoinWorker(Object thread) {
+    return thread instanceof ForkJoinWorkerThread;
   }
 
   private boolean busy() {

@@ -13,14 +13,16 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link JdkCall} of the simulation's thread in virtual time, or fails the run. The decision
- * depends on the call and its stack, never on elapsed time, so machine load cannot change it.
+ * Runs a {@link JdkCall} of the simulation's thread in virtual time, warns of it, or fails the run.
  */
 final class VirtualJdk {
   private static final Executor COMMON_POOL = new CompletableFuture<>().defaultExecutor();
 
+  private static final String POOL =
+      "a thread pool or parallel stream runs outside the simulation: use the host's scheduler()";
+
   /** Code whose threads and waits are not part of the service's behavior. */
-  private static final List<String> INFRASTRUCTURE =
+  static final List<String> INFRASTRUCTURE =
       List.of(
           "java.io.PrintStream",
           "java.lang.ClassLoader",
@@ -40,16 +42,35 @@ final class VirtualJdk {
           "io.weft.overlay.");
 
   private final Stepper stepper;
+  private final VirtualSources sources;
+  private final RealWork realWork;
+  private final VirtualPools pools;
+  private final VirtualWaits waits;
 
   VirtualJdk(Stepper stepper) {
     this.stepper = stepper;
+    sources = new VirtualSources(stepper);
+    realWork = new RealWork(stepper);
+    pools = new VirtualPools(stepper, realWork);
+    waits = new VirtualWaits(stepper, pools, realWork);
   }
 
   /** Returns true if the JDK's own code must be skipped. {@link JdkHooks} describes the values. */
   boolean intercept(JdkCall call, Object[] values) {
-    if (harmless(call, values) || (call != JdkCall.POLL && calledByInfrastructure())) {
-      return false;
-    }
+    return switch (call) {
+      case NANO_TIME, CURRENT_TIME_MILLIS, CURRENT_INSTANT -> sources.readClock(call, values);
+      case SET_SEED, CREATE_UNSEEDED, RANDOM_BITS, RANDOM_GAUSSIAN, RANDOM_BYTES, RANDOM_DOUBLE, RANDOM_LONG, SECURE_BYTES ->
+          sources.generate(call, values);
+      case POLL -> {
+        stepper.countPoll();
+        yield false;
+      }
+      default -> !harmless(call, values) && !calledByInfrastructure() && redirect(call, values);
+    };
+  }
+
+  private boolean redirect(JdkCall call, Object[] values) {
+    VirtualProcess process = stepper.current();
     return switch (call) {
       case OR_TIMEOUT ->
           schedule(
@@ -58,42 +79,54 @@ final class VirtualJdk {
           schedule(nanos(values, 2), () -> future(values).complete(values[1]));
       case DELAYED_EXECUTE -> delay((Runnable) values[1], (long) values[2], (Executor) values[3]);
       case FORK_JOIN_EXECUTE ->
-          COMMON_POOL.equals(values[0]) && values[1] instanceof Runnable task && schedule(0, task);
+          (process != null || (COMMON_POOL.equals(values[0]) && !realWork.started()))
+              && values[1] instanceof Runnable task
+              && pools.execute(values[0], task);
+      case FORK_JOIN_SUBMIT -> process == null ? useRealThread(values[0], POOL) : pools.submit(values);
+      case SCHEDULE -> process != null && pools.schedule(process, values);
+      case SHUTDOWN, SHUTDOWN_NOW -> {
+        pools.shutDown(values[0], call == JdkCall.SHUTDOWN_NOW);
+        yield false;
+      }
       case JOIN -> {
-        stepper.block(future(values)::isDone);
+        waits.await(future(values)::isDone, VirtualWaits.FOREVER);
         yield false;
       }
       case TIMED_GET -> {
-        if (!stepper.block(future(values)::isDone, (long) values[1])) {
+        if (!waits.await(future(values)::isDone, (long) values[1])) {
           throwUnchecked(new TimeoutException()); // get() declares it
         }
         yield false;
       }
-      case POLL -> {
-        stepper.countPoll();
-        yield false;
-      }
-      case SLEEP -> {
-        stepper.block(() -> false, (long) values[1]);
-        yield true;
-      }
+      case SLEEP -> waits.sleep((long) values[1]);
       case STAGE_FAILED -> {
         stepper.fail((Throwable) values[1]);
         yield false;
       }
       case START_THREAD -> {
-        stepper.threads().threadCreated();
-        yield false;
+        if (RealWork.isForkJoinWorker(values[0])) {
+          yield false; // its pool was reported, and how many workers that starts depends on a race
+        }
+        if (process != null) {
+          stepper.threads().threadCreated();
+        }
+        yield useRealThread(values[0], "this thread runs outside the simulation: use a virtual thread or the host's scheduler()");
       }
-      case USE_POOL ->
-          throw stepper.abort(
-              "a thread pool or parallel stream runs outside the simulation: use the host's scheduler()");
-      case USE_TIMER ->
-          throw stepper.abort("this timer runs in real time: use the host's scheduler()");
-      case WAIT, PARK ->
-          throw stepper.abort(
-              "this call would block the thread that all hosts share: use a callback, or await() in the script");
+      case USE_POOL -> useRealThread(values[0] instanceof Executor ? values[0] : COMMON_POOL, POOL);
+      case USE_TIMER -> useRealThread(values[0], "this timer runs in real time: use the host's scheduler()");
+      case WAIT, PARK -> waits.park(call, values);
+      default -> throw new IllegalArgumentException(call.name());
     };
+  }
+
+  /** Lets the JDK give work to a real thread. Only the script may do so without a warning. */
+  private boolean useRealThread(Object worker, String warning) {
+    if (stepper.current() != null) {
+      stepper.warnings().add(warning);
+    }
+    pools.runReady(); // see VirtualPools.add
+    realWork.add(worker);
+    return false;
   }
 
   private static boolean harmless(JdkCall call, Object[] values) {
@@ -129,16 +162,17 @@ final class VirtualJdk {
     }
   }
 
-  private static boolean calledByInfrastructure() {
-    return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName()))
-                    .anyMatch(VirtualJdk::isInfrastructure));
+  static boolean calledByInfrastructure() {
+    return applicationFrames().stream().anyMatch(VirtualJdk::isInfrastructure);
   }
 
-  private static boolean isInfrastructure(StackFrame frame) {
+  /** The stack of the running task, thread or script. */
+  static List<StackFrame> applicationFrames() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName())).toList());
+  }
+
+  static boolean isInfrastructure(StackFrame frame) {
     String type = frame.getClassName();
     String method = frame.getMethodName();
     return method.equals("<clinit>") // runs once per JVM, so it must not become part of one run

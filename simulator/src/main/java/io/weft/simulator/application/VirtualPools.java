@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.CompletableFuture.AsynchronousCompletionTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +43,34 @@ final class VirtualPools {
     this.realWork = realWork;
   }
 
-  /** Runs a task for the current process, or for the script. */
-  void execute(Runnable task) {
+  /** Handles a fork-join pool's private submit method, which returns its task. */
+  boolean submit(Object[] values) {
+    // The last value is the thread factory, which identifies the scheduler of real virtual threads.
+    if (values[values.length - 1].getClass().getName().startsWith("java.lang.VirtualThread")
+        || !(values[values.length - 2] instanceof ForkJoinTask<?> task)) {
+      return false;
+    }
+    Object pool = values[0];
+    values[0] = task;
+    return execute(pool, () -> run(task));
+  }
+
+  private void run(ForkJoinTask<?> task) {
+    if (task instanceof AsynchronousCompletionTask && task instanceof Runnable stage) {
+      stage.run(); // it never completes as a fork-join task
+      return;
+    }
+    task.quietlyInvoke();
+    if (task.getException() instanceof Error error) {
+      stepper.fail(error); // nobody may read this future
+    }
+  }
+
+  /** Runs a task for the current process, or for the script; false if the pool must reject it. */
+  boolean execute(Object pool, Runnable task) {
+    if (((ExecutorService) pool).isShutdown()) {
+      return false;
+    }
     Ready entry = new Ready(stepper.current(), task);
     stepper.schedule(
         0,
@@ -52,6 +80,7 @@ final class VirtualPools {
           }
         });
     add(entry);
+    return true;
   }
 
   private void add(Ready entry) {

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  * library that initializes itself once per JVM would make the first run differ from its replay.
  */
 final class VirtualSources {
-  /** Keys must be secret, and the names of real files must differ between runs. */
+  /** Keys must be secret, and the names of real files and of file systems must differ between runs. */
   private static final List<String> NEED_REAL_RANDOMNESS =
-      List.of("com.sun.crypto.", "javax.crypto.", "java.io.File", "java.nio.file.TempFileHelper");
+      List.of("com.sun.crypto.", "javax.crypto.", "java.io.File", "java.nio.file.TempFileHelper", ".jimfs.");
 
   private static final String THREAD_LOCAL = "java.util.concurrent.ThreadLocalRandom";
 
   private final Stepper stepper;
+  private final Map<VirtualProcess, VirtualClockReads> clocks = new LinkedHashMap<>();
   private final Map<Site, RandomGenerator> streams = new LinkedHashMap<>();
 
   /** The stream that replaces each {@code Random}; empty if this run gave it a seed. */
@@ -52,12 +53,7 @@ final class VirtualSources {
       return false;
     }
     hostReadClock = hostReadClock || !VirtualJdk.calledByInfrastructure();
-    values[0] =
-        switch (call) {
-          case NANO_TIME -> process.hardware().nanoTime();
-          case CURRENT_TIME_MILLIS -> process.hardware().now().toEpochMilli();
-          default -> process.hardware().now();
-        };
+    values[0] = clocks.computeIfAbsent(process, VirtualClockReads::new).read(call);
     return true;
   }
 
@@ -131,7 +127,7 @@ final class VirtualSources {
     for (StackFrame frame : VirtualJdk.applicationFrames()) {
       String type = frame.getClassName();
       if (VirtualJdk.isInfrastructure(frame)
-          || NEED_REAL_RANDOMNESS.stream().anyMatch(type::startsWith)) {
+          || NEED_REAL_RANDOMNESS.stream().anyMatch(type::contains)) {
         return null;
       }
       if (caller == null && Failure.isUserCode(type)) {

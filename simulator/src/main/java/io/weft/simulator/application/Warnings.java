@@ -1,5 +1,6 @@
 package io.weft.simulator.application;
 
+import java.security.CodeSource;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -28,10 +29,32 @@ public final class Warnings {
     if (strict) {
       throw stepper.abort(message);
     }
-    String warning = Failure.location(stepper.caller()).strip() + ": " + message;
+    String location = Failure.location(stepper.caller());
+    String own = ownLocation();
+    String warning =
+        location.strip() + (own.isEmpty() || own.equals(location) ? "" : ", called" + own) + ": " + message;
     if (printed.add(warning)) {
       print(warning + ". Simulation.strict() makes this a failure");
     }
+  }
+
+  /** The innermost line that is not in a jar, so that a library's call leads to the project. */
+  private static String ownLocation() {
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(
+            frames ->
+                frames
+                    .takeWhile(frame -> frame.getDeclaringClass() != Stepper.class)
+                    .filter(frame -> Failure.isUserCode(frame.getClassName()))
+                    .filter(frame -> !inJar(frame.getDeclaringClass()))
+                    .findFirst())
+        .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
+        .orElse("");
+  }
+
+  private static boolean inJar(Class<?> type) {
+    CodeSource source = type.getProtectionDomain().getCodeSource();
+    return source == null || String.valueOf(source.getLocation()).endsWith(".jar");
   }
 
   static void print(String warning) {

@@ -33,13 +33,21 @@ class RealTimeTest {
   @TempDir Path reports;
 
   private void run(Simulation.Script<MemberCluster> script) {
-    Simulation.members(2).reports(reports).run(script);
+    Simulation.members(2).reports(reports).strict().run(script);
   }
 
   private void rejects(String reason, Simulation.Script<Host> service) {
+    rejects(Simulation.members(2), reason, service);
+  }
+
+  private void rejectsIfStrict(String reason, Simulation.Script<Host> service) {
+    rejects(Simulation.members(2).strict(), reason, service);
+  }
+
+  private void rejects(Simulation<MemberCluster> simulation, String reason, Simulation.Script<Host> service) {
     assertThatThrownBy(
             () ->
-                run(
+                simulation.reports(reports).run(
                     cluster -> {
                       Host host = cluster.deploy(h -> h).on(1);
                       // The future of a Callable hides exceptions.
@@ -102,7 +110,7 @@ class RealTimeTest {
   void blockedTasksFail() {
     rejects("block", _ -> CompletableFuture.allOf(new CompletableFuture<>()).join());
     rejects("block", _ -> new CompletableFuture<>().get(1, DAYS));
-    rejects("block", _ -> Thread.sleep(1));
+    rejects("block", _ -> Thread.sleep(60_000));
     rejects("block", _ -> new CountDownLatch(1).await());
     rejects("block", _ -> new Semaphore(0).acquireUninterruptibly());
     rejects("block", _ -> new LinkedBlockingQueue<>().take());
@@ -132,20 +140,16 @@ class RealTimeTest {
   }
 
   @Test
-  void timersAndPoolsFailEvenIfTheirThreadsExistAlready() {
+  void timersAndPoolsFailAStrictTestEvenIfTheirThreadsExistAlready() {
     Timer timer = new Timer();
-    try (var pool = Executors.newFixedThreadPool(1);
-        var scheduled = Executors.newScheduledThreadPool(1);
-        var forkJoin = new ForkJoinPool(1)) {
-      List.of(pool, scheduled, forkJoin).forEach(executor -> executor.execute(() -> {}));
-      rejects("thread pool", _ -> pool.submit(() -> {}));
-      rejects("thread pool", _ -> forkJoin.execute(() -> {}));
-      rejects("thread pool", _ -> assertThat(IntStream.range(0, 99).parallel().sum()).isPositive());
-      rejects(
+    try (var pool = Executors.newFixedThreadPool(1)) {
+      pool.execute(() -> {});
+      rejectsIfStrict("thread pool", _ -> pool.submit(() -> {}));
+      rejectsIfStrict("thread pool", _ -> assertThat(IntStream.range(0, 99).parallel().sum()).isPositive());
+      rejectsIfStrict(
           "thread pool",
           _ -> CompletableFuture.delayedExecutor(1, SECONDS, pool).execute(() -> {}));
-      rejects("real time", _ -> scheduled.schedule(() -> {}, 1, SECONDS));
-      rejects(
+      rejectsIfStrict(
           "real time",
           _ ->
               timer.schedule(
