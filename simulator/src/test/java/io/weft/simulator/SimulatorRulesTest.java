@@ -36,6 +36,9 @@ import java.util.concurrent.Executors;
     importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("ci")
 class SimulatorRulesTest {
+  /** These inspect the application's own threads, pools and tasks. */
+  private static final String POOL_ADAPTERS = ".*\\.application\\.(RealWork|VirtualPools)";
+
   /** The simulated disk implements these. */
   private static final String FILE_CHANNELS =
       ".*\\.(FileChannel(\\$MapMode)?|FileLock|(Read|Writ|Seek)ableByteChannel|ClosedChannelException)";
@@ -91,6 +94,8 @@ class SimulatorRulesTest {
           .and()
           .doNotHaveSimpleName("ThreadGuard")
           .and()
+          .haveNameNotMatching(POOL_ADAPTERS)
+          .and()
           .doNotHaveSimpleName("HangWatchdog")
           .should()
           .dependOnClassesThat(
@@ -133,6 +138,8 @@ class SimulatorRulesTest {
   static final ArchRule not_even_adapters_start_threads =
       noClasses()
           .that()
+          .haveNameNotMatching(POOL_ADAPTERS)
+          .and()
           .doNotHaveSimpleName("HangWatchdog") // its thread only observes a run
           .should()
           .dependOnClassesThat()
@@ -144,6 +151,16 @@ class SimulatorRulesTest {
           .callCodeUnitWhere(
               target(owner(type(Thread.class)))
                   .and(not(target(nameMatching("currentThread|getName|equals")))));
+
+  @ArchTest
+  static final ArchRule pool_adapters_give_no_work_to_threads =
+      noClasses()
+          .that()
+          .haveNameMatching(POOL_ADAPTERS)
+          .should()
+          .callCodeUnitWhere(
+              target(owner(nameMatching("java\\..*(Pool|ForkJoin|Thread|Executor).*")))
+                  .and(not(target(nameMatching("(get|is)[A-Z].*|callable|quietlyInvoke")))));
 
   @ArchTest
   static final ArchRule draws_only_from_named_streams =

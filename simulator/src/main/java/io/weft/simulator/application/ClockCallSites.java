@@ -73,7 +73,8 @@ final class ClockCallSites implements ClassFileTransformer {
 
     List<Class<?>> lambdas = loaded(instrumentation).filter(Class::isHidden).toList();
     List<Class<?>> callers = new ArrayList<>();
-    for (Class<?> type : loaded(instrumentation).filter(instrumentation::isModifiableClass).toList()) {
+    for (Class<?> type :
+        loaded(instrumentation).filter(instrumentation::isModifiableClass).toList()) {
       if (sites.covers(type.getClassLoader(), type.getName(), type)) {
         byte[] bytes = classFile(type);
         if (bytes.length == 0) {

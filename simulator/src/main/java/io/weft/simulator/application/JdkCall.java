@@ -73,7 +73,10 @@ enum JdkCall {
   @SuppressWarnings("ImmutableEnumChecker") // List.of
   private final List<String> targets;
 
-  /** Each target is a class below {@code java}, a pattern of names or signatures, and fields to pass. */
+  /**
+   * Each target is a class below {@code java}, a pattern of names or signatures, and fields to
+   * pass.
+   */
   JdkCall(String... targets) {
     this.targets = List.of(targets);
   }
@@ -88,7 +91,8 @@ enum JdkCall {
         for (String field : words.subList(2, words.size())) {
           fields.add(owner.getDeclaredField(field));
         }
-        String methods = words.get(1).contains("\\(") ? words.get(1) : "(" + words.get(1) + ")\\(.*";
+        String methods =
+            words.get(1).contains("\\(") ? words.get(1) : "(" + words.get(1) + ")\\(.*";
         sites
             .computeIfAbsent(owner, _ -> new ArrayList<>())
             .add(new JdkHooks.Site(call.name(), methods, fields));

@@ -1,17 +1,15 @@
 package io.weft.simulator.application;
 
-import static java.lang.constant.ConstantDescs.CD_Long;
-import static java.lang.constant.ConstantDescs.CD_Object;
-import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_Boolean;
+import static java.lang.constant.ConstantDescs.CD_Long;
 import static java.lang.constant.ConstantDescs.CD_Number;
+import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
+import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.INIT_NAME;
 
 import java.lang.classfile.ClassBuilder;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassTransform;
@@ -21,6 +19,8 @@ import java.lang.classfile.CodeTransform;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.instrument.ClassFileTransformer;
@@ -104,7 +104,8 @@ final class JdkHooks {
         });
     MethodTypeDesc clock = MethodTypeDesc.of(CD_long);
     for (String name : ClockCallSites.METHODS) {
-      String tag = (name.equals("nanoTime") ? JdkCall.NANO_TIME : JdkCall.CURRENT_TIME_MILLIS).name();
+      String tag =
+          (name.equals("nanoTime") ? JdkCall.NANO_TIME : JdkCall.CURRENT_TIME_MILLIS).name();
       type.withMethodBody(
           name,
           clock,
@@ -235,7 +236,8 @@ final class JdkHooks {
         code.checkcast(type);
       } else if (kind != TypeKind.VOID) {
         ClassDesc box = kind == TypeKind.BOOLEAN ? CD_Boolean : CD_Number;
-        code.checkcast(box).invokevirtual(box, type.displayName() + "Value", MethodTypeDesc.of(type));
+        code.checkcast(box)
+            .invokevirtual(box, type.displayName() + "Value", MethodTypeDesc.of(type));
       }
       code.return_(kind);
     }

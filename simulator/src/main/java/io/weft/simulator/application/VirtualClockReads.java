@@ -53,7 +53,9 @@ final class VirtualClockReads {
       }
     }
     if (++reads == MAX_READS_IN_ONE_TASK) {
-      stepper.warnings().add("no other task runs while this code polls the clock: use the host's scheduler()");
+      stepper
+          .warnings()
+          .add("no other task runs while this code polls the clock: use the host's scheduler()");
     } else if (reads > MAX_READS_IN_ONE_TASK) {
       readNanos += STEP_PER_SPIN_NANOS;
     }

@@ -59,7 +59,14 @@ final class VirtualJdk {
   boolean intercept(JdkCall call, Object[] values) {
     return switch (call) {
       case NANO_TIME, CURRENT_TIME_MILLIS, CURRENT_INSTANT -> sources.readClock(call, values);
-      case SET_SEED, CREATE_UNSEEDED, RANDOM_BITS, RANDOM_GAUSSIAN, RANDOM_BYTES, RANDOM_DOUBLE, RANDOM_LONG, SECURE_BYTES ->
+      case SET_SEED,
+          CREATE_UNSEEDED,
+          RANDOM_BITS,
+          RANDOM_GAUSSIAN,
+          RANDOM_BYTES,
+          RANDOM_DOUBLE,
+          RANDOM_LONG,
+          SECURE_BYTES ->
           sources.generate(call, values);
       case POLL -> {
         stepper.countPoll();
@@ -82,7 +89,8 @@ final class VirtualJdk {
           (process != null || (COMMON_POOL.equals(values[0]) && !realWork.started()))
               && values[1] instanceof Runnable task
               && pools.execute(values[0], task);
-      case FORK_JOIN_SUBMIT -> process == null ? useRealThread(values[0], POOL) : pools.submit(values);
+      case FORK_JOIN_SUBMIT ->
+          process == null ? useRealThread(values[0], POOL) : pools.submit(values);
       case SCHEDULE -> process != null && pools.schedule(process, values);
       case SHUTDOWN, SHUTDOWN_NOW -> {
         pools.shutDown(values[0], call == JdkCall.SHUTDOWN_NOW);
@@ -110,10 +118,13 @@ final class VirtualJdk {
         if (process != null) {
           stepper.threads().threadCreated();
         }
-        yield useRealThread(values[0], "this thread runs outside the simulation: use a virtual thread or the host's scheduler()");
+        yield useRealThread(
+            values[0],
+            "this thread runs outside the simulation: use a virtual thread or the host's scheduler()");
       }
       case USE_POOL -> useRealThread(values[0] instanceof Executor ? values[0] : COMMON_POOL, POOL);
-      case USE_TIMER -> useRealThread(values[0], "this timer runs in real time: use the host's scheduler()");
+      case USE_TIMER ->
+          useRealThread(values[0], "this timer runs in real time: use the host's scheduler()");
       case WAIT, PARK -> waits.park(call, values);
       default -> throw new IllegalArgumentException(call.name());
     };
@@ -169,7 +180,11 @@ final class VirtualJdk {
   /** The stack of the running task, thread or script. */
   static List<StackFrame> applicationFrames() {
     return StackWalker.getInstance()
-        .walk(frames -> frames.takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName())).toList());
+        .walk(
+            frames ->
+                frames
+                    .takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName()))
+                    .toList());
   }
 
   static boolean isInfrastructure(StackFrame frame) {

@@ -17,9 +17,16 @@ import org.jspecify.annotations.Nullable;
  * library that initializes itself once per JVM would make the first run differ from its replay.
  */
 final class VirtualSources {
-  /** Keys must be secret, and the names of real files and of file systems must differ between runs. */
+  /**
+   * Keys must be secret, and the names of real files and of file systems must differ between runs.
+   */
   private static final List<String> NEED_REAL_RANDOMNESS =
-      List.of("com.sun.crypto.", "javax.crypto.", "java.io.File", "java.nio.file.TempFileHelper", ".jimfs.");
+      List.of(
+          "com.sun.crypto.",
+          "javax.crypto.",
+          "java.io.File",
+          "java.nio.file.TempFileHelper",
+          ".jimfs.");
 
   private static final String THREAD_LOCAL = "java.util.concurrent.ThreadLocalRandom";
 
@@ -69,15 +76,18 @@ final class VirtualSources {
         yield false;
       }
       case RANDOM_BITS ->
-          answer(values, replacement(source), random -> random.nextInt() >>> (32 - (long) values[1]));
+          answer(
+              values, replacement(source), random -> random.nextInt() >>> (32 - (long) values[1]));
       case RANDOM_GAUSSIAN -> // the JDK's method would keep a spare value for the next run
           switch (source.getClass().getName()) {
-            case "java.util.Random" -> answer(values, replacement(source), RandomGenerator::nextGaussian);
+            case "java.util.Random" ->
+                answer(values, replacement(source), RandomGenerator::nextGaussian);
             case THREAD_LOCAL -> answer(values, callersStream(), RandomGenerator::nextGaussian);
             default -> false;
           };
       case RANDOM_BYTES -> // one stack walk, instead of one for every four bytes
-          source.getClass().getName().equals(THREAD_LOCAL) && fill((byte[]) values[1], callersStream());
+          source.getClass().getName().equals(THREAD_LOCAL)
+              && fill((byte[]) values[1], callersStream());
       case SECURE_BYTES ->
           // Code that seeds SHA1PRNG relies on its output.
           !"SHA1PRNG".equals(values[2]) && fill((byte[]) values[1], callersStream());

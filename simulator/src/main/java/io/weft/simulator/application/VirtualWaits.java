@@ -81,7 +81,7 @@ final class VirtualWaits {
     if (pools.runReady()) {
       permit(MIN_WAIT_NANOS);
       boolean returnsNanos = values.length == 2 && values[1] instanceof Long;
-      values[0] = returnsNanos ? values[1] : Boolean.TRUE;
+      values[0] = returnsNanos ? values[1] : true;
       return true;
     }
     permit(nanos);
@@ -114,7 +114,8 @@ final class VirtualWaits {
     if (stepper.current() != null) {
       stepper
           .warnings()
-          .add("this call blocks the thread that all hosts share, so no virtual time passes: use a callback, a handler or a virtual thread");
+          .add(
+              "this call blocks the thread that all hosts share, so no virtual time passes: use a callback, a handler or a virtual thread");
     }
   }
 

@@ -32,7 +32,10 @@ public final class Warnings {
     String location = Failure.location(stepper.caller());
     String own = ownLocation();
     String warning =
-        location.strip() + (own.isEmpty() || own.equals(location) ? "" : ", called" + own) + ": " + message;
+        location.strip()
+            + (own.isEmpty() || own.equals(location) ? "" : ", called" + own)
+            + ": "
+            + message;
     if (printed.add(warning)) {
       print(warning + ". Simulation.strict() makes this a failure");
     }

@@ -1,5 +1,6 @@
 package io.weft.simulator.junit;
 
+import io.weft.simulator.application.Warnings;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.scenario.Scenarios;
 import io.weft.simulator.script.AgentTestbed;
@@ -8,12 +9,11 @@ import io.weft.simulator.script.ScriptRun;
 import io.weft.simulator.script.SeedRunner;
 import io.weft.simulator.script.Testbed;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
 import java.util.LinkedHashSet;
-import java.util.function.Consumer;
-import io.weft.simulator.application.Warnings;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -120,7 +120,10 @@ public final class Simulation<C extends Cluster> {
    */
   public Simulation<C> strict() {
     return new Simulation<C>(
-        script -> runners.apply(prepared(Warnings::failOnWarning, script)), firstSeed, seeds, reports);
+        script -> runners.apply(prepared(Warnings::failOnWarning, script)),
+        firstSeed,
+        seeds,
+        reports);
   }
 
   private Script<C> prepared(Consumer<Warnings> setting, Script<? super C> script) {
@@ -145,7 +148,8 @@ public final class Simulation<C extends Cluster> {
         (caller.getClassName().replaceFirst(".*\\.", "") + "." + method).replaceAll("[^\\w.]", "-");
     String only = System.getProperty(SeedRunner.SEED_PROPERTY);
     Set<String> printed = new LinkedHashSet<>();
-    SeedRunner<?> runner = runners.apply(prepared(warnings -> warnings.deduplicateWith(printed), script));
+    SeedRunner<?> runner =
+        runners.apply(prepared(warnings -> warnings.deduplicateWith(printed), script));
     return only == null
         ? runner.run(name, firstSeed, seeds, reports)
         : runner.run(name, parseSeed(only), 1, reports);

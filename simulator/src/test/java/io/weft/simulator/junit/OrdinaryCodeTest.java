@@ -170,7 +170,12 @@ class OrdinaryCodeTest {
             cluster -> {
               values.clear();
               cluster.deploy(host -> Files.createFile(host.disk().resolve("" + UUID.randomUUID())));
-              cluster.deploy(_ -> values.addAll(randomValues()) && values.addAll(randomValues()));
+              cluster.deploy(
+                  host -> {
+                    values.addAll(randomValues());
+                    values.addAll(randomValues());
+                    return host;
+                  });
               cluster.restart(1);
             });
     return values;
@@ -197,7 +202,8 @@ class OrdinaryCodeTest {
     Service key =
         see ->
             see.accept(
-                HexFormat.of().formatHex(KeyGenerator.getInstance("AES").generateKey().getEncoded()));
+                HexFormat.of()
+                    .formatHex(KeyGenerator.getInstance("AES").generateKey().getEncoded()));
     assertThat(observe(key)).isNotEqualTo(observe(key));
   }
 
@@ -216,7 +222,10 @@ class OrdinaryCodeTest {
                   var small = Caffeine.newBuilder().maximumSize(10).build();
                   IntStream.range(0, 100).forEach(i -> small.put(i, i));
                   CompletableFuture.delayedExecutor(9, SECONDS)
-                      .execute(() -> see.accept(leases.getIfPresent("lease") + " " + small.estimatedSize()));
+                      .execute(
+                          () ->
+                              see.accept(
+                                  leases.getIfPresent("lease") + " " + small.estimatedSize()));
                   CompletableFuture.delayedExecutor(30, SECONDS)
                       .execute(() -> see.accept(leases.getIfPresent("lease")));
                 }))

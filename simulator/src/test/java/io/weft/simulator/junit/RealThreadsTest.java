@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,11 @@ class RealThreadsTest {
     } finally {
       System.setErr(original);
     }
-    return captured.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains("RealThreadsTest")).toList();
+    return captured
+        .toString(StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.contains("RealThreadsTest"))
+        .toList();
   }
 
   private void warns(String reason, Simulation.Script<MemberCluster> script) {
@@ -116,8 +119,9 @@ class RealThreadsTest {
   @Test
   void aTaskThatWaitsWithoutNeedingVirtualTimeIsWarned() {
     serviceWarns("blocks", _ -> assertThat(CompletableFuture.supplyAsync(() -> 1).join()).isOne());
-    serviceWarns("blocks", _ -> assertThat(ForkJoinPool.commonPool().submit(() -> 1).get()).isOne());
-    serviceWarns("blocks", _ -> assertThat(new LinkedBlockingQueue<>().poll(1, MILLISECONDS)).isNull());
+    serviceWarns(
+        "blocks", _ -> assertThat(ForkJoinPool.commonPool().submit(() -> 1).get()).isOne());
+    serviceWarns("blocks", _ -> assertThat(new CountDownLatch(1).await(1, MILLISECONDS)).isFalse());
     serviceWarns(
         "blocks",
         host -> {

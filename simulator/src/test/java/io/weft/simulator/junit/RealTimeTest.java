@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -44,21 +43,24 @@ class RealTimeTest {
     rejects(Simulation.members(2).strict(), reason, service);
   }
 
-  private void rejects(Simulation<MemberCluster> simulation, String reason, Simulation.Script<Host> service) {
+  private void rejects(
+      Simulation<MemberCluster> simulation, String reason, Simulation.Script<Host> service) {
     assertThatThrownBy(
             () ->
-                simulation.reports(reports).run(
-                    cluster -> {
-                      Host host = cluster.deploy(h -> h).on(1);
-                      // The future of a Callable hides exceptions.
-                      host.scheduler()
-                          .submit(
-                              () -> {
-                                service.run(host);
-                                return 0;
-                              });
-                      cluster.advance(ofSeconds(5));
-                    }))
+                simulation
+                    .reports(reports)
+                    .run(
+                        cluster -> {
+                          Host host = cluster.deploy(h -> h).on(1);
+                          // The future of a Callable hides exceptions.
+                          host.scheduler()
+                              .submit(
+                                  () -> {
+                                    service.run(host);
+                                    return 0;
+                                  });
+                          cluster.advance(ofSeconds(5));
+                        }))
         .hasMessageContainingAll(reason, " at RealTimeTest.java:");
   }
 
@@ -145,7 +147,8 @@ class RealTimeTest {
     try (var pool = Executors.newFixedThreadPool(1)) {
       pool.execute(() -> {});
       rejectsIfStrict("thread pool", _ -> pool.submit(() -> {}));
-      rejectsIfStrict("thread pool", _ -> assertThat(IntStream.range(0, 99).parallel().sum()).isPositive());
+      rejectsIfStrict(
+          "thread pool", _ -> assertThat(IntStream.range(0, 99).parallel().sum()).isPositive());
       rejectsIfStrict(
           "thread pool",
           _ -> CompletableFuture.delayedExecutor(1, SECONDS, pool).execute(() -> {}));
