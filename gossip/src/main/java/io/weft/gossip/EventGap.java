@@ -3,7 +3,8 @@ package io.weft.gossip;
 import io.weft.security.identity.NodeId;
 
 /**
- * Reports user events that this member missed and can no longer fetch.
+ * Reports user events that this member missed and can no longer fetch, or that it dropped because a
+ * listener's queue was full.
  *
  * @param from the member that sent them
  * @param fromName that member's name

@@ -6,7 +6,7 @@ public final class RequestException extends RuntimeException {
 
   /** Why the request failed. */
   public enum Reason {
-    /** The member is unknown, has left, or refused the connection. */
+    /** The member is unknown, is leaving or has left, or refused the connection. */
     UNREACHABLE,
     /** The member runs a release without direct requests. */
     UNSUPPORTED,
@@ -20,7 +20,7 @@ public final class RequestException extends RuntimeException {
     TIMEOUT,
     /** The link closed before the response arrived. */
     LINK_LOST,
-    /** The requester's own membership closed or failed. */
+    /** The requester's own membership closed or failed, or is leaving. */
     CLOSED
   }
 

@@ -63,6 +63,10 @@ final class EventSync {
     return window != null && window.allResponded();
   }
 
+  boolean delivered(long nowNanos) {
+    return window == null || window.delivered(nowNanos);
+  }
+
   /** Returns why no event can be accepted now, or an empty string. */
   String rejection(Step step) {
     MemberEntry slow = window == null ? null : window.blocker(step);

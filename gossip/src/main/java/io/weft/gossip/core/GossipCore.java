@@ -402,6 +402,11 @@ public final class GossipCore {
     return Optional.ofNullable(members.local().yieldedTo());
   }
 
+  /** Whether the present peers have acknowledged this node's user events. */
+  public boolean eventsDelivered(long nowNanos) {
+    return events.delivered(nowNanos);
+  }
+
   private OwnerRecords own() {
     OwnerRecords own = store.get(members.self().id());
     if (own == null) {

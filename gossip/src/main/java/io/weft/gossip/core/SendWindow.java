@@ -60,6 +60,19 @@ final class SendWindow {
     return members.index().present().stream().allMatch(member -> peer(member).responded);
   }
 
+  /**
+   * Whether every present peer has acknowledged the retained events. A peer that has never
+   * responded may be older than 0.5.0, so it counts only while the last event is recent.
+   */
+  boolean delivered(long nowNanos) {
+    long stalledNanos = nowNanos - STALL_MILLIS * Step.NANOS_PER_MILLI;
+    boolean recent = stream.firedAfter(stream.head().position(), stalledNanos);
+    return stream.size() == 0
+        || members.index().present().stream()
+            .map(this::peer)
+            .noneMatch(peer -> lag(peer) > 0 && (peer.responded || recent));
+  }
+
   /** Returns a peer that must catch up before another event is accepted. */
   @Nullable MemberEntry blocker(Step step) {
     long stalledNanos = step.in(-STALL_MILLIS);

@@ -3,7 +3,6 @@ package io.weft.gossip.embed;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipCore;
-import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.core.GossipInput;
 import io.weft.gossip.link.LinkCore;
 import io.weft.gossip.transport.PeerLookup;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +35,9 @@ public final class Builder {
   private GossipConfig config = GossipConfig.defaults();
   private MemberRuntime runtime = new SystemRuntime();
   private long expiryNanos = Long.MAX_VALUE;
+  private Duration drainTimeout = Duration.ofSeconds(10);
   private boolean leaveOnClose;
+  private boolean requireSeeds;
 
   Builder(String name, ClusterSecret secret) {
     this.name = name;
@@ -63,10 +63,19 @@ public final class Builder {
    * Adds seeds as "host" or "host:port". Each is resolved to all its addresses at the start and
    * every five seconds. A seed is retried indefinitely while no live member has its address. The
    * list may include this member, and the first member needs none. A name that does not resolve yet
-   * is logged and retried.
+   * is logged and retried; see {@link #requireSeeds}.
    */
   public Builder seeds(String... hosts) {
     seeds.addAll(List.of(hosts));
+    return this;
+  }
+
+  /**
+   * Sets whether {@link #start} fails if there are seeds and none of them resolves, so that a
+   * mistyped name cannot start a cluster of one. The seeds need not be running. Defaults to false.
+   */
+  public Builder requireSeeds(boolean require) {
+    requireSeeds = require;
     return this;
   }
 
@@ -103,6 +112,20 @@ public final class Builder {
     return this;
   }
 
+  /**
+   * Sets how long {@link Membership#leave} waits for running handlers, their responses, and
+   * accepted events and one-way messages. Defaults to 10 seconds; zero does not wait.
+   *
+   * @throws IllegalArgumentException unless the time is 0 to 24 h
+   */
+  public Builder drainTimeout(Duration timeout) {
+    if (timeout.isNegative() || timeout.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException("the drain timeout must be 0 to 24 h, not " + timeout);
+    }
+    drainTimeout = timeout;
+    return this;
+  }
+
   /** Replaces the real threads, clock and network. The simulator calls this. */
   public Builder runtime(MemberRuntime newRuntime) {
     runtime = newRuntime;
@@ -113,12 +136,11 @@ public final class Builder {
    * Binds the port and starts contacting the seeds in the background.
    *
    * @throws PortTakenException if the port is in use or the address is not local
-   * @throws UnknownHostException never; it is declared so that callers that catch it compile
+   * @throws UnknownHostException if {@link #requireSeeds} is set and no seed resolves
    * @throws IllegalArgumentException if a setting is invalid
    */
   public Membership start() throws UnknownHostException {
-    Map<String, List<PeerAddress>> resolved =
-        SeedNames.resolve(runtime, seeds, /* required= */ false);
+    Map<String, List<PeerAddress>> resolved = SeedNames.resolve(runtime, seeds, requireSeeds);
     SortedMap<String, String> checkedLabels = new GossipInput.SetLabels(labels).labels();
     MemberRuntime.Binding binding = runtime.bind(name, secret, bind);
     Transport transport = binding.transport();
@@ -171,7 +193,6 @@ public final class Builder {
             binding.signer(),
             random);
     gossip.expireAfterNanos(expiryNanos);
-    CompletableFuture<Boolean> left = new CompletableFuture<>();
     Listeners listeners = new Listeners(runtime);
     MemberCore core =
         new MemberCore(
@@ -180,17 +201,13 @@ public final class Builder {
             new LinkCore(config, binding.id(), random, gossip.budget()),
             keyring,
             transport,
-            event -> {
-              listeners.deliver(event);
-              if (event instanceof GossipEvent.LeaveComplete) {
-                left.complete(true);
-              }
-            });
+            listeners::deliver);
     MemberLoop loop = new MemberLoop(name, core, transport, runtime);
     loop.start();
     loop.join(resolved);
     Membership membership =
-        new Membership(transport, listeners, loop, left, config.leaveLingerMillis(), leaveOnClose);
+        new Membership(
+            transport, listeners, loop, drainTimeout, config.leaveLingerMillis(), leaveOnClose);
     runtime.started(membership);
     return membership;
   }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,20 @@ final class DirectRequests {
   }
 
   CompletableFuture<byte[]> request(NodeId to, String name, byte[] payload, Duration timeout) {
+    return start(to, name, payload, timeout, /* oneWay= */ false, Function.identity());
+  }
+
+  CompletableFuture<@Nullable Void> send(NodeId to, String name, byte[] payload, Duration timeout) {
+    return this.<@Nullable Void>start(to, name, payload, timeout, /* oneWay= */ true, ack -> null);
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> start(
+      NodeId to,
+      String name,
+      byte[] payload,
+      Duration timeout,
+      boolean oneWay,
+      Function<byte[], T> value) {
     Objects.requireNonNull(to, "to");
     checkName(name);
     if (payload.length > Request.MAX_PAYLOAD_BYTES) {
@@ -56,16 +71,18 @@ final class DirectRequests {
         loop.submit(
             done ->
                 batched(
-                    (core, now) ->
-                        core.requests()
-                            .request(
-                                now,
-                                to,
-                                name,
-                                copy,
-                                millis,
-                                o -> done.complete(named(core, to, o)))));
-    CompletableFuture<byte[]> result = runtime.newFuture();
+                    (core, now) -> {
+                      Consumer<Outcome> end = o -> done.complete(named(core, to, o));
+                      if (!oneWay) {
+                        core.requests().request(now, to, name, copy, millis, end);
+                      } else if (core.departure().maySend()) {
+                        core.requests().send(now, to, name, copy, millis, end);
+                      } else {
+                        core.countDropped("SEND_FAILED");
+                        end.accept(new Failure(Reason.CLOSED, false, "this member is leaving"));
+                      }
+                    }));
+    CompletableFuture<T> result = runtime.newFuture();
     var unused =
         ended.whenComplete( // the caller's callbacks may block on the loop
             (outcome, error) ->
@@ -73,7 +90,7 @@ final class DirectRequests {
                     "weft-response",
                     () -> {
                       trace("response", "request failed", name, to, outcome);
-                      complete(result, name, outcome);
+                      complete(result, name, outcome, value);
                     }));
     return result;
   }
@@ -102,12 +119,15 @@ final class DirectRequests {
         f.reason(), f.mayHaveBeenDelivered(), "to " + member + " failed: " + f.detail());
   }
 
-  private static void complete(
-      CompletableFuture<byte[]> result, String name, @Nullable Outcome outcome) {
+  private static <T extends @Nullable Object> void complete(
+      CompletableFuture<T> result,
+      String name,
+      @Nullable Outcome outcome,
+      Function<byte[], T> value) {
     switch (outcome == null
         ? new Failure(Reason.CLOSED, true, "failed: this membership has stopped")
         : outcome) {
-      case Response response -> result.complete(response.payload());
+      case Response response -> result.complete(value.apply(response.payload()));
       case Failure f ->
           result.completeExceptionally(
               new RequestException(
@@ -120,21 +140,28 @@ final class DirectRequests {
     Objects.requireNonNull(application, "handler");
     // The core forgets a request at its timeout, so it cannot bound the calls that still block.
     Semaphore threads = new Semaphore(RequestCore.MAX_OPEN);
+    RunningHandlers running = loop.departure().handlers;
     RequestCore.Handler handler =
         (request, inbound) -> {
           if (!threads.tryAcquire()) {
             return false;
           }
+          running.started(inbound);
           runtime.spawn(
               "weft-request",
               () -> {
                 runtime.trace("request", name, request.from(), request.payload());
                 CompletionStage<byte[]> stage =
-                    Handlers.call(runtime, "request", name, () -> application.apply(request));
+                    Handlers.call(
+                        runtime,
+                        "request",
+                        name,
+                        () -> running.run(inbound, () -> application.apply(request)));
+                running.ended(inbound); // the core tracks the request until its stage completes
                 threads.release();
                 stage.whenComplete(
                     (payload, error) -> {
-                      Outcome outcome = outcome(payload, error);
+                      Outcome outcome = outcome(inbound.oneWay() ? new byte[0] : payload, error);
                       trace("response sent", "handler failed", name, request.from(), outcome);
                       loop.put(batched((core, now) -> core.requests().respond(inbound, outcome)));
                     });

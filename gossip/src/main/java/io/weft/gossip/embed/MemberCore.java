@@ -55,6 +55,7 @@ final class MemberCore {
   private final ChangeFeed feed;
   private final RecordSizes own;
   private final RequestLinks requests;
+  private final Departure departure;
   private final Deque<Runnable> work = new ArrayDeque<>();
   private final TreeMap<NodeId, Long> linkOf = new TreeMap<>();
   private final TreeMap<Long, NodeId> peerOf = new TreeMap<>();
@@ -160,6 +161,12 @@ final class MemberCore {
             this::dialSoon,
             linkId -> enqueueLink(new LinkInput.Closed(linkId, "the peer retired the link")),
             this::countDropped);
+    this.departure =
+        new Departure(
+            gossip,
+            requests.core(),
+            config.leaveLingerMillis(),
+            () -> enqueueGossip(new GossipInput.Leave()));
     this.own = new RecordSizes(config.datagramBudgetBytes() - FRAME_BYTES);
     setSize(LABELS, OwnerQuota.bytes(gossip.self().labels()));
   }
@@ -170,6 +177,10 @@ final class MemberCore {
 
   RequestCore requests() {
     return requests.core();
+  }
+
+  Departure departure() {
+    return departure;
   }
 
   /** The events that bring a new listener up to date. */
@@ -198,6 +209,7 @@ final class MemberCore {
   long nextDeadlineNanos() {
     long next = Math.min(gossip.nextDeadlineNanos(), links.nextDeadlineNanos());
     next = Math.min(next, requests().nextDeadlineNanos());
+    next = Math.min(next, departure.nextDeadlineNanos());
     for (long end : seedLinks.values()) {
       next = Math.min(next, end);
     }
@@ -271,8 +283,30 @@ final class MemberCore {
     drain(nowNanos);
   }
 
+  /** Submits an event, unless this member would leave before it is delivered. */
+  void fire(
+      long nowNanos,
+      LongFunction<GossipInput> event,
+      CompletableFuture<GossipEvent.OfUser> result) {
+    if (departure.maySend()) {
+      send(nowNanos, event, result);
+    } else {
+      result.complete(
+          new GossipEvent.NotFired(
+              gossip.self(), 0, "this member is leaving; send the event from another"));
+    }
+  }
+
+  /** Lets a member that stops while it drains announce its departure once. */
+  void endDrain(long nowNanos) {
+    if (departure.begun()) {
+      departure.expedite(nowNanos);
+      drain(nowNanos);
+    }
+  }
+
   void handle(String query, Predicate<Query> handler) {
-    users.handle(query, handler);
+    users.handle(query, seen -> !departure.begun() && handler.test(seen));
   }
 
   /** Registers an inbound or outbound link. */
@@ -326,6 +360,9 @@ final class MemberCore {
         next.run();
       }
       requests.flush(nowNanos);
+      if (work.isEmpty()) {
+        departure.advance(nowNanos);
+      }
     } while (!work.isEmpty());
     feed.flush();
   }
@@ -339,6 +376,9 @@ final class MemberCore {
       return;
     }
     feed.publish(event);
+    if (event instanceof GossipEvent.LeaveComplete) {
+      departure.left.complete(true);
+    }
     Member member = event.member();
     if (member.id().equals(gossip.self().id()) || event instanceof GossipEvent.RecordChanged) {
       return;

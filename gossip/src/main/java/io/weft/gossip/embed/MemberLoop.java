@@ -54,6 +54,15 @@ final class MemberLoop implements TransportListener {
     return runtime;
   }
 
+  /** Only its futures and handlers may be used outside the loop. */
+  Departure departure() {
+    return core.departure();
+  }
+
+  boolean isOpen() {
+    return !closed;
+  }
+
   void start() {
     transport.start(this);
   }

@@ -17,7 +17,9 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.secret.ClusterSecret;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,31 +67,32 @@ import org.jspecify.annotations.Nullable;
  * IllegalStateException}.
  */
 public final class Membership implements AutoCloseable {
-  /** How long {@link #leave} waits beyond the linger time. */
+  /** How long {@link #leave} waits beyond the drain and linger times. */
   private static final long LEAVE_WAIT_MILLIS = 5_000;
 
   private final Transport transport;
   private final Listeners listeners;
   private final MemberLoop loop;
   private final DirectRequests requests;
-  private final CompletableFuture<?> left;
+  private final Duration drainTimeout;
   private final long leaveMillis;
   private final boolean leaveOnClose;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   Membership(
       Transport transport,
       Listeners listeners,
       MemberLoop loop,
-      CompletableFuture<?> left,
+      Duration drainTimeout,
       long lingerMillis,
       boolean leaveOnClose) {
     this.transport = transport;
     this.listeners = listeners;
     this.loop = loop;
     this.requests = new DirectRequests(loop);
-    this.left = left;
-    this.leaveMillis = lingerMillis + LEAVE_WAIT_MILLIS;
+    this.drainTimeout = drainTimeout;
+    this.leaveMillis = drainTimeout.toMillis() + lingerMillis + LEAVE_WAIT_MILLIS;
     this.leaveOnClose = leaveOnClose;
   }
 
@@ -129,6 +132,19 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
+   * Finds a member by its exact name, among those that {@link #members} lists. It may have failed
+   * or left, so check {@link Member#present()}. Processes that share a name share one identity, and
+   * so are one member here. Should several members have the name, a present one is preferred, and
+   * then the one that started last.
+   */
+  public Optional<Member> member(String name) {
+    Objects.requireNonNull(name, "name");
+    return members().stream()
+        .filter(member -> member.name().equals(name))
+        .max(Comparator.comparing(Member::present).thenComparingLong(Member::generation));
+  }
+
+  /**
    * Returns the round-trip time between two members: measured if one is this member, otherwise
    * estimated from network coordinates. Empty until they have been probed, which takes about one
    * second per cluster member.
@@ -141,13 +157,14 @@ public final class Membership implements AutoCloseable {
    * Registers a listener. It first receives every known peer and the records of the present ones,
    * then every later change in order, without a gap. A peer's records are delivered again when it
    * rejoins. This member's own writes are not delivered. The listener runs on its own thread and
-   * may block; events beyond a backlog of {@value Listeners#MAX_QUEUED} are dropped (see {@link
-   * #dropped}).
+   * may block. Beyond a backlog of {@value Listeners#MAX_QUEUED}, it skips the changes that later
+   * ones supersede, so it still reaches the current state. User events are then dropped, as are
+   * changes beyond as many again, and {@link #listenGaps} reports how many.
    */
   public void listen(Consumer<GossipEvent> listener) {
     loop.call(
         core -> {
-          listeners.add(listener, listener, core.snapshot());
+          listeners.add(listener, core.snapshot());
           return true;
         });
   }
@@ -214,12 +231,16 @@ public final class Membership implements AutoCloseable {
    * @return the event's Lamport time; see {@link UserEvent#ltime}
    * @throws IllegalArgumentException if the name or payload is invalid
    * @throws IllegalStateException if events are sent faster than peers receive them; retry after a
-   *     second
+   *     second. Also if this member is about to announce that it leaves
    */
   public long event(String name, byte[] payload) {
     GossipInput.FireEvent event = new GossipInput.FireEvent(0, name, payload);
     loop.runtime().trace("event sent", name, null, payload);
-    return switch (loop.await(send(t -> new GossipInput.FireEvent(t, name, event.payload())))) {
+    loop.checkOpen();
+    LongFunction<GossipInput> input = t -> new GossipInput.FireEvent(t, name, event.payload());
+    CompletableFuture<GossipEvent.OfUser> outcome =
+        loop.submit(done -> (core, now) -> core.fire(now, input, done));
+    return switch (loop.await(outcome)) {
       case GossipEvent.Fired fired -> fired.ltime();
       case GossipEvent.OfUser refused -> throw refusal("event refused", name, refused);
     };
@@ -227,22 +248,18 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Registers a listener that receives each later user event once, on its own thread. Listeners
-   * registered with {@link #listen} receive them too.
+   * registered with {@link #listen} receive them too. Events beyond a backlog of {@value
+   * Listeners#MAX_QUEUED} are dropped for this listener alone, and reported to {@link #listenGaps}.
    */
   public void listenEvents(Consumer<UserEvent> listener) {
     loop.checkOpen();
-    listeners.add(
-        listener,
-        event -> {
-          if (event instanceof GossipEvent.UserEventSeen seen) {
-            listener.accept(seen.event());
-          }
-        },
-        List.of());
+    listeners.addForUserEvents(listener);
   }
 
   /**
-   * Registers a listener for user events that this member missed and can no longer fetch. Use it to
+   * Registers a listener for user events that this member missed and can no longer fetch, or that
+   * it dropped because a listener's queue was full. An event counts once, however many listeners
+   * lost it. While this listener is busy, the reports for one sender are added up. Use it to
    * rebuild whatever the events maintain, such as a cache. It runs on its own thread.
    */
   public void listenGaps(Consumer<EventGap> listener) {
@@ -271,7 +288,7 @@ public final class Membership implements AutoCloseable {
       String name, byte[] payload, QueryFilter whom, Duration timeout) {
     GossipInput.Ask ask = new GossipInput.Ask(0, name, payload, whom, timeout.toMillis());
     loop.runtime().trace("query sent", name, null, payload);
-    return send(t -> new GossipInput.Ask(t, name, ask.payload(), whom, ask.timeoutMillis()))
+    return submit(t -> new GossipInput.Ask(t, name, ask.payload(), whom, ask.timeoutMillis()))
         .thenApplyAsync( // the caller's callbacks may block on the loop
             event ->
                 switch (event) {
@@ -329,9 +346,24 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Sets or replaces the handler for {@link #request requests} of this name. Each call runs on its
-   * own virtual thread. If it throws or its stage fails, the requester receives the exception's
-   * text.
+   * Sends a one-way message to one member's {@link #handle handler}, whose result is discarded. The
+   * message is delivered at most once, and messages are not ordered. Arguments and limits are those
+   * of {@link #request}.
+   *
+   * @return a future that completes once the member has accepted the message for its handler, which
+   *     may still be running; a 0.5.0 member confirms only when its handler ends. Otherwise it
+   *     fails with {@link RequestException}, and {@link #dropped} counts {@code SEND_FAILED}
+   * @throws IllegalArgumentException if an argument is invalid
+   */
+  public CompletableFuture<@Nullable Void> send(
+      NodeId to, String name, byte[] payload, Duration timeout) {
+    return requests.send(to, name, payload, timeout);
+  }
+
+  /**
+   * Sets or replaces the handler for {@link #request requests} and {@link #send messages} of this
+   * name. Each call runs on its own virtual thread. If it throws or its stage fails, the requester
+   * receives the exception's text.
    *
    * @param handler returns a stage that completes with at most {@value Request#MAX_PAYLOAD_BYTES}
    *     bytes
@@ -345,7 +377,7 @@ public final class Membership implements AutoCloseable {
     return new IllegalStateException(refused.cause());
   }
 
-  private CompletableFuture<GossipEvent.OfUser> send(LongFunction<GossipInput> input) {
+  private CompletableFuture<GossipEvent.OfUser> submit(LongFunction<GossipInput> input) {
     loop.checkOpen();
     return loop.submit(answer -> (core, now) -> core.send(now, input, answer));
   }
@@ -353,7 +385,8 @@ public final class Membership implements AutoCloseable {
   /**
    * Returns drop counts by cause: {@code BAD_TAG} (encrypted with another secret), {@code
    * WRONG_CLUSTER}, {@code REPLAY}, {@code MALFORMED_...}, {@code EVENTS_MISSED} (see {@link
-   * #listenGaps}), and {@code INBOX_FULL} or {@code LISTENER_FULL} for local overload.
+   * #listenGaps}), {@code SEND_FAILED} and {@code ONE_WAY_HANDLER_FAILED} (see {@link #send}), and
+   * {@code INBOX_FULL} or {@code LISTENER_FULL} for local overload.
    */
   public SortedMap<String, Long> dropped() {
     SortedMap<String, Long> counts = loop.call(MemberCore::dropped);
@@ -376,16 +409,55 @@ public final class Membership implements AutoCloseable {
     loop.perform((core, now) -> core.step(now, new GossipInput.ForceLeave(member)));
   }
 
-  /** Announces the departure, which blocks for about a second, and closes. */
+  /**
+   * Drains this member, announces its departure, and closes it.
+   *
+   * <ol>
+   *   <li>New requests fail as {@link RequestException.Reason#UNREACHABLE} and not delivered, and
+   *       new queries get no payload. Running handlers finish, and their responses are sent.
+   *   <li>New events and one-way messages are refused, and the present peers acknowledge the
+   *       accepted ones.
+   *   <li>The announcement takes about a second.
+   * </ol>
+   *
+   * <p>The first two steps together take at most {@link Builder#drainTimeout}, and no time on an
+   * idle member. A warning is logged if they are cut short. This member's own open requests and
+   * queries are not awaited.
+   *
+   * <p>On a handler's own thread, this waits for the other handlers and the announcement. The
+   * member then closes in the background, once that handler has responded or another drain timeout
+   * has passed.
+   */
   public void leave() {
-    announceLeave();
-    stop(/* leave= */ false);
+    loop.checkOpen();
+    boolean inHandler = announceLeave();
+    // A simulated task cannot wait, so it gets here while the member is still draining.
+    if (inHandler || !loop.departure().drained.isDone()) {
+      stopWhenFinished();
+    } else {
+      stop();
+    }
   }
 
-  private void announceLeave() {
-    loop.checkOpen();
-    loop.put((core, now) -> core.step(now, new GossipInput.Leave()));
-    loop.runtime().await(left, leaveMillis);
+  /** Returns whether the caller is a handler, whose response has yet to be sent. */
+  private boolean announceLeave() {
+    boolean inHandler = loop.departure().handlers.markLeaver();
+    loop.put(
+        (core, now) -> {
+          core.departure().begin(now, drainTimeout.toNanos());
+          core.drain(now);
+        });
+    loop.runtime().await(loop.departure().left, leaveMillis);
+    return inHandler;
+  }
+
+  private void stopWhenFinished() {
+    if (loop.isOpen()) {
+      var unused =
+          loop.departure().finished.thenRun(() -> loop.runtime().spawn("weft-leave", this::stop));
+    } else {
+      stop();
+    }
   }
 
   /**
@@ -394,22 +466,28 @@ public final class Membership implements AutoCloseable {
    */
   @Override
   public void close() {
-    stop(leaveOnClose);
-  }
-
-  private void stop(boolean leave) {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    if (leaveOnClose && loop.isOpen() && announceLeave()) {
+      stopWhenFinished();
+    } else {
+      stop();
+    }
+  }
+
+  private void stop() {
+    if (!stopped.compareAndSet(false, true)) {
+      return;
+    }
     try {
-      if (leave) {
-        announceLeave();
+      if (loop.isOpen()) {
+        loop.put(MemberCore::endDrain);
       }
-    } catch (IllegalStateException e) {
-      // The loop has failed and has reported why. It can announce nothing.
     } finally {
       loop.close(); // first, because it uses the transport
       transport.close();
+      loop.departure().left.complete(false); // releases a concurrent leave()
     }
   }
 }

@@ -30,15 +30,21 @@ final class QueryHandler implements Predicate<Query> {
     if (!permits.tryAcquire()) {
       return false;
     }
-    loop.runtime().spawn("weft-query", () -> run(query));
+    Object call = new Object();
+    loop.departure().handlers.started(call);
+    loop.runtime().spawn("weft-query", () -> run(query, call));
     return true;
   }
 
-  private void run(Query query) {
+  private void run(Query query, Object call) {
+    RunningHandlers running = loop.departure().handlers;
     loop.runtime().trace("query", query.name(), query.from(), query.payload());
     CompletableFuture<GossipInput> result = loop.runtime().newFuture();
     Handlers.<byte @Nullable []>call(
-            loop.runtime(), "query", query.name(), () -> application.apply(query))
+            loop.runtime(),
+            "query",
+            query.name(),
+            () -> running.run(call, () -> application.apply(query)))
         .whenComplete(
             (payload, error) -> {
               loop.runtime().trace("answer sent", query.name(), query.from(), payload);
@@ -53,7 +59,11 @@ final class QueryHandler implements Predicate<Query> {
         result.thenAccept(
             answer -> {
               permits.release();
-              loop.put((core, now) -> core.step(now, answer));
+              loop.put(
+                  (core, now) -> {
+                    running.ended(call);
+                    core.step(now, answer);
+                  });
             });
   }
 

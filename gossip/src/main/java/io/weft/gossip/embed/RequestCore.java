@@ -16,6 +16,7 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +113,10 @@ final class RequestCore {
       super(number, nowNanos, request);
       this.link = link;
     }
+
+    boolean oneWay() {
+      return request.oneWay;
+    }
   }
 
   private static final class Peer {
@@ -139,6 +144,10 @@ final class RequestCore {
     State state = State.UNUSED;
     boolean draining;
     boolean finished;
+
+    /** Whether a handler has been started for a request on this link. */
+    boolean served;
+
     int outbound;
     int inbound;
     long inboundBytes;
@@ -162,6 +171,8 @@ final class RequestCore {
   private final TreeSet<Open> deadlines = new TreeSet<>();
   private final SequencedSet<Link> dirty = new LinkedHashSet<>();
   private long numbers;
+  private int oneWayMessages;
+  private boolean leaving;
 
   RequestCore(Effects out) {
     this.out = out;
@@ -174,13 +185,54 @@ final class RequestCore {
   /** Starts a request; {@code done} receives exactly one outcome. */
   void request(
       long now, NodeId to, String name, byte[] payload, int timeoutMillis, Consumer<Outcome> done) {
+    start(now, to, new Message(Kind.REQUEST, ++numbers, name, timeoutMillis, payload), done);
+  }
+
+  /** Starts a request that the peer acknowledges without waiting for its handler. */
+  void send(
+      long now, NodeId to, String name, byte[] payload, int timeoutMillis, Consumer<Outcome> done) {
+    Message message = new Message(Kind.REQUEST, ++numbers, name, timeoutMillis, payload);
+    message.oneWay = true;
+    oneWayMessages++;
+    start(
+        now,
+        to,
+        message,
+        outcome -> {
+          oneWayMessages--;
+          // 0.5.0 reports a handler's failure, but the message has arrived all the same.
+          if (outcome instanceof Failure f && f.reason() != Reason.HANDLER_FAILED) {
+            out.dropped("SEND_FAILED");
+            done.accept(f);
+          } else {
+            done.accept(new Response(new byte[0]));
+          }
+        });
+  }
+
+  boolean hasOneWayMessages() {
+    return oneWayMessages > 0;
+  }
+
+  /** Refuses all later requests, because this member is leaving. */
+  void refuseInbound() {
+    leaving = true;
+  }
+
+  /** Whether every inbound request, but for the ignored ones, has had its response sent. */
+  boolean responded(Predicate<Inbound> ignored) {
+    return deadlines.stream().noneMatch(open -> open instanceof Inbound in && !ignored.test(in))
+        && links.values().stream().allMatch(link -> !link.served || link.stream.flushed());
+  }
+
+  private void start(long now, NodeId to, Message message, Consumer<Outcome> done) {
+    byte[] payload = message.payload;
     Peer peer = peers.computeIfAbsent(to, Peer::new);
     if (peer.open.size() >= MAX_OPEN || peer.openBytes + payload.length > MAX_OPEN_BYTES) {
       done.accept(
           new Failure(Reason.OVERLOADED, false, "too many requests to it are open; retry later"));
       return;
     }
-    Message message = new Message(Kind.REQUEST, ++numbers, name, timeoutMillis, payload);
     Outbound call = new Outbound(now, message, peer, done);
     peer.open.put(call.number, call);
     peer.openBytes += payload.length;
@@ -312,6 +364,11 @@ final class RequestCore {
   }
 
   private void serve(long now, Link link, Message message) {
+    if (leaving) {
+      reject(link, message, Kind.OVERLOADED, "it is leaving; retry on another member").leaving =
+          true;
+      return;
+    }
     Handler handler = handlers.get(message.name);
     if (handler == null) {
       reject(link, message, Kind.NO_HANDLER, "it has no such handler; register one with handle()");
@@ -328,13 +385,20 @@ final class RequestCore {
     }
     link.inbound++;
     link.inboundBytes += message.payload.length;
+    link.served = true;
     deadlines.add(inbound);
+    if (message.oneWay) {
+      link.stream.add(new Message(Kind.RESPONSE, message.id, "", 0, new byte[0]));
+    }
   }
 
   /** Sends a handler's outcome, unless the requester has stopped waiting. */
   void respond(Inbound inbound, Outcome outcome) {
     Link link = inbound.link;
-    if (!release(inbound) || link.state == State.CLOSED) {
+    if (inbound.oneWay() && outcome instanceof Failure) {
+      out.dropped("ONE_WAY_HANDLER_FAILED");
+    }
+    if (!release(inbound) || link.state == State.CLOSED || inbound.oneWay()) {
       return;
     }
     switch (outcome) {
@@ -353,8 +417,10 @@ final class RequestCore {
     }
   }
 
-  private static void reject(Link link, Message request, Kind kind, String why) {
-    link.stream.add(new Message(kind, request.id, "", 0, why.getBytes(UTF_8)));
+  private static Message reject(Link link, Message request, Kind kind, String why) {
+    Message rejection = new Message(kind, request.id, "", 0, why.getBytes(UTF_8));
+    link.stream.add(rejection);
+    return rejection;
   }
 
   private boolean release(Inbound inbound) {
@@ -380,7 +446,7 @@ final class RequestCore {
     Reason reason =
         switch (response.kind) {
           case NO_HANDLER -> Reason.NO_HANDLER;
-          case OVERLOADED -> Reason.OVERLOADED;
+          case OVERLOADED -> response.leaving ? Reason.UNREACHABLE : Reason.OVERLOADED;
           default -> Reason.HANDLER_FAILED; // also a newer peer's kind
         };
     String detail = new String(response.payload, UTF_8);

@@ -43,6 +43,9 @@ final class RequestStream {
     /** When to discard a queued response, so that a slow link carries only those still awaited. */
     long expiresNanos = Long.MAX_VALUE;
 
+    boolean oneWay;
+    boolean leaving;
+
     private int sentBytes;
 
     Message(RequestPart.Kind kind, long id, String name, int timeoutMillis, byte[] payload) {
@@ -98,6 +101,11 @@ final class RequestStream {
     return queuedBytes;
   }
 
+  /** Whether all is sent, and the peer has credited as much of it as it ever will unprompted. */
+  boolean flushed() {
+    return queuedBytes == 0 && inFlightBytes < CREDIT_BYTES;
+  }
+
   /** Returns the next frame to send, or null if there is none or the window is full. */
   byte @Nullable [] poll(long nowNanos) {
     discardExpired(small, nowNanos);
@@ -145,6 +153,8 @@ final class RequestStream {
         .setData(UnsafeByteOperations.unsafeWrap(message.payload, offset, length))
         .setSize(length == size ? 0 : size)
         .setOffset(offset)
+        .setOneWay(message.oneWay)
+        .setLeaving(message.leaving)
         .build();
   }
 
@@ -165,9 +175,12 @@ final class RequestStream {
     for (RequestPart part : frame.getPartsList()) {
       byte[] payload = part.getSize() == 0 ? part.getData().toByteArray() : assemble(part);
       if (payload != null) {
-        complete.add(
+        Message message =
             new Message(
-                part.getKind(), part.getId(), part.getName(), part.getTimeoutMillis(), payload));
+                part.getKind(), part.getId(), part.getName(), part.getTimeoutMillis(), payload);
+        message.oneWay = part.getOneWay();
+        message.leaving = part.getLeaving();
+        complete.add(message);
       }
     }
     return complete;

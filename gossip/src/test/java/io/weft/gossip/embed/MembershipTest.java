@@ -397,6 +397,17 @@ class MembershipTest {
   }
 
   @Test
+  void requiredSeedsMustResolveButNeedNotRun() throws Exception {
+    Map<String, PeerAddress> names = new ConcurrentHashMap<>();
+    Builder builder = member("first").runtime(resolver(names)).requireSeeds(true).seeds("peers");
+    assertThatThrownBy(builder::start).isInstanceOf(UnknownHostException.class);
+    try (Membership gone = member("gone").start()) {
+      names.put("peers", gone.self().address());
+    }
+    assertThat(start(builder).members()).hasSize(1);
+  }
+
+  @Test
   void closeLeavesIfConfigured() throws Exception {
     Membership peer = start(member("peer"));
     Membership leaver = start(member("leaver").leaveOnClose(true).seeds(addressOf(peer)));

@@ -1,5 +1,6 @@
 package io.weft.gossip.embed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -44,6 +45,7 @@ class SocketRequestTest {
     return Membership.builder(name, SECRET)
         .bind(new PeerAddress(InetAddress.getLoopbackAddress(), 0))
         .config(GossipConfig.defaults().withSuspicion(100_000, 1, 4))
+        .drainTimeout(TIMEOUT)
         .start();
   }
 
@@ -77,7 +79,7 @@ class SocketRequestTest {
     return client.request(serverId, name, payload, TIMEOUT);
   }
 
-  private static String failure(CompletableFuture<byte[]> call, Reason reason) {
+  private static String failure(CompletableFuture<?> call, Reason reason) {
     RequestException error = (RequestException) call.handle((_, e) -> e).join();
     assertThat(error.reason()).isEqualTo(reason);
     return error.getMessage();
@@ -112,6 +114,29 @@ class SocketRequestTest {
             .limit(1_000)
             .toList();
     calls.forEach(call -> assertThat(call.join()).isEqualTo(SMALL));
+  }
+
+  @Test
+  void blockedHandlerRespondsWhileItsMemberLeaves() throws Exception {
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    CompletableFuture<byte[]> database = new CompletableFuture<>();
+    server.handle(
+        "work",
+        _ -> {
+          started.complete(true);
+          return completedFuture(database.join());
+        });
+    var work = request("work", SMALL);
+    started.get();
+    Thread leaving = Thread.startVirtualThread(server::leave);
+    while (request("echo", SMALL).handle((_, error) -> error == null).get()) {
+      Thread.sleep(1);
+    }
+    assertThat(failure(client.send(serverId, "echo", SMALL, TIMEOUT), Reason.UNREACHABLE))
+        .contains("it is leaving", "not delivered");
+    database.complete(new byte[Request.MAX_PAYLOAD_BYTES]);
+    leaving.join();
+    assertThat(work.get().length).isEqualTo(Request.MAX_PAYLOAD_BYTES);
   }
 
   @Test
@@ -161,8 +186,66 @@ class SocketRequestTest {
         directory, "WEFT_FOURTH_RELEASE", Reason.UNSUPPORTED, "0.4.0", "upgrade", "not delivered");
   }
 
-  private void assertReleasedMemberFails(
-      Path directory, String variable, Reason reason, String... message) throws Exception {
+  @Test
+  @Tag("ci")
+  void memberOfTheLastReleaseGetsMessagesAndIsDrained(@TempDir Path directory) throws Exception {
+    CompletableFuture<String> refusal = new CompletableFuture<>();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    server.handle(
+        "work",
+        _ -> {
+          started.complete(true);
+          return response;
+        });
+    CompletableFuture<String> result = new CompletableFuture<>();
+    client.handle("refusal", r -> report(refusal, r));
+    client.handle("result", r -> report(result, r));
+    String program =
+        """
+        var timeout = Duration.ofMinutes(2);
+        var events = new CountDownLatch(50);
+        var told = new CompletableFuture<io.weft.gossip.Request>();
+        member.listenEvents(event -> events.countDown());
+        member.handle("go", r -> { told.complete(r); return CompletableFuture.completedFuture(new byte[9]); });
+        member.join(args[1]);
+        var server = told.get().from();
+        while (member.members().size() < 3) Thread.sleep(20);
+        var client = member.members().stream().filter(m -> m.name().equals("client")).findAny().get().id();
+        var work = member.request(server, "work", new byte[0], timeout);
+        Throwable error = null;
+        while (error == null) error = member.request(server, "echo", new byte[0], timeout).handle((r, e) -> e).get();
+        member.request(client, "refusal", error.getMessage().getBytes(), timeout);
+        events.await();
+        member.request(client, "result", work.get(), timeout);
+        """;
+    Process old = startReleased(directory, "WEFT_RELEASED", program);
+    try {
+      while (server.member("old").isEmpty()) {
+        Thread.sleep(20);
+      }
+      server.send(server.member("old").orElseThrow().id(), "go", SMALL, TIMEOUT).get();
+      started.get();
+      for (int i = 0; i < 50; i++) {
+        server.event("evict", SMALL);
+      }
+      Thread leaving = Thread.startVirtualThread(server::leave);
+      assertThat(refusal.get()).contains("it is leaving", "not delivered");
+      response.complete("done".getBytes(UTF_8));
+      leaving.join();
+      assertThat(result.get()).isEqualTo("done");
+    } finally {
+      old.destroyForcibly().waitFor();
+    }
+  }
+
+  private static CompletableFuture<byte[]> report(CompletableFuture<String> text, Request request) {
+    text.complete(new String(request.payload(), UTF_8));
+    return completedFuture(SMALL);
+  }
+
+  /** Starts the member "old" of a release, whose program gets the client's address as args[1]. */
+  private Process startReleased(Path directory, String variable, String program) throws Exception {
     String launcher = System.getenv().getOrDefault(variable, "");
     new Prerequisite("released")
         .require(!launcher.isEmpty(), "set " + variable + " to that release's launcher");
@@ -174,23 +257,29 @@ class SocketRequestTest {
           var secret = io.weft.security.secret.ClusterSecret.parse(args[0]);
           var port = new io.weft.gossip.PeerAddress(InetAddress.getLoopbackAddress(), 0);
           var builder = io.weft.gossip.embed.Membership.builder("old", secret);
-          try (var member = builder.bind(port).seeds(args[1]).start()) {
+          try (var member = builder.bind(port).start()) {
+            PROGRAM
             System.in.read();
           }
         }
-        """);
-    Process old =
-        Programs.command(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                Path.of(launcher).resolveSibling("target/dist/lib") + "/*",
-                source.toString(),
-                SECRET.format(),
-                client.self().address().toString())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
+        """
+                .replace("PROGRAM", program));
+    return Programs.command(
+            System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            Path.of(launcher).resolveSibling("target/dist/lib") + "/*",
+            source.toString(),
+            SECRET.format(),
+            client.self().address().toString())
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve("log").toFile())
+        .start();
+  }
+
+  private void assertReleasedMemberFails(
+      Path directory, String variable, Reason reason, String... message) throws Exception {
+    Process old = startReleased(directory, variable, "member.join(args[1]);");
     try {
       NodeId id = awaitMember("old");
       for (Membership from : List.of(client, client, server)) { // a seed link twice, then a new one
