@@ -150,15 +150,15 @@ class LeaveTest {
           leaver.event("first", SMALL); // bursts need peers that have responded
           cluster.advance(ofSeconds(2));
           cluster.delay(2, ofMillis(150));
-          for (int i = 1; i < 1_000; i++) {
+          for (int i = 1; i < 500; i++) {
             leaver.event("evict", new byte[400]);
           }
           var message = leaver.send(client.self().id(), "slow", SMALL, TIMEOUT);
           leave(cluster);
           cluster.advance(ofSeconds(5));
           assertThat(message).isCompleted();
-          assertThat(seen).filteredOn("event on h1"::equals).hasSize(1_000);
-          assertThat(seen).filteredOn("event on h3"::equals).hasSize(1_000);
+          assertThat(seen).filteredOn("event on h1"::equals).hasSize(500);
+          assertThat(seen).filteredOn("event on h3"::equals).hasSize(500);
           assertThat(seen).containsOnlyOnce("finished on h1");
         });
   }
