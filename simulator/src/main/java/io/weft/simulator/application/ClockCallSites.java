@@ -152,21 +152,13 @@ final class ClockCallSites implements ClassFileTransformer {
 
   private boolean covers(@Nullable ClassLoader loader, String name, @Nullable Class<?> type) {
     if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
-      return startsWithAny(name, JDK_CLOCKS) || (type != null && olderBridges.contains(type));
+      return VirtualJdk.startsWithAny(name, JDK_CLOCKS)
+          || (type != null && olderBridges.contains(type));
     }
-    return !startsWithAny(name, VirtualJdk.INFRASTRUCTURE)
+    return !VirtualJdk.startsWithAny(name, VirtualJdk.INFRASTRUCTURE)
         && !name.startsWith("org.junit.")
         && !(name.startsWith("io.weft.simulator.")
             && (name.endsWith(".Stopwatch") || name.endsWith(".HangWatchdog")));
-  }
-
-  private static boolean startsWithAny(String name, List<String> prefixes) {
-    for (String prefix : prefixes) {
-      if (name.startsWith(prefix)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   @Override

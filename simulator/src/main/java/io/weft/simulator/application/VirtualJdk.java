@@ -193,7 +193,16 @@ final class VirtualJdk {
     return method.equals("<clinit>") // runs once per JVM, so it must not become part of one run
         // Releasing a lock may wake a virtual thread, which submits it to the JDK's pool.
         || (type.equals("java.lang.VirtualThread") && !method.matches("start|joinNanos"))
-        || INFRASTRUCTURE.stream().anyMatch(type::startsWith);
+        || startsWithAny(type, INFRASTRUCTURE);
+  }
+
+  static boolean startsWithAny(String name, List<String> prefixes) {
+    for (String prefix : prefixes) {
+      if (name.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean delay(Runnable task, long delayNanos, Executor executor) {

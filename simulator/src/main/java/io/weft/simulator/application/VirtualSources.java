@@ -30,6 +30,9 @@ final class VirtualSources {
 
   private static final String THREAD_LOCAL = "java.util.concurrent.ThreadLocalRandom";
 
+  /** After this many numbers in a row for one method, its stream serves the rest of the task. */
+  private static final int LOOP_LENGTH = 16;
+
   private final Stepper stepper;
   private final Map<VirtualProcess, VirtualClockReads> clocks = new LinkedHashMap<>();
   private final Map<Site, RandomGenerator> streams = new LinkedHashMap<>();
@@ -38,6 +41,10 @@ final class VirtualSources {
   private final IdentityHashMap<Object, Optional<RandomGenerator>> replacements =
       new IdentityHashMap<>();
 
+  private final Map<String, Boolean> needsRealRandomness = new LinkedHashMap<>();
+  private @Nullable RandomGenerator lastStream;
+  private long lastTask;
+  private int repeats;
   private boolean hostReadClock;
   private boolean warnedOfRealClock;
 
@@ -91,8 +98,8 @@ final class VirtualSources {
       case SECURE_BYTES ->
           // Code that seeds SHA1PRNG relies on its output.
           !"SHA1PRNG".equals(values[2]) && fill((byte[]) values[1], callersStream());
-      case RANDOM_DOUBLE -> answer(values, callersStream(), RandomGenerator::nextDouble);
-      default -> answer(values, callersStream(), RandomGenerator::nextLong);
+      case RANDOM_DOUBLE -> answer(values, loopsStream(), RandomGenerator::nextDouble);
+      default -> answer(values, loopsStream(), RandomGenerator::nextLong);
     };
   }
 
@@ -127,6 +134,23 @@ final class VirtualSources {
     return stream;
   }
 
+  /** Spares a loop the stack walk, which costs far more than the number. */
+  private @Nullable RandomGenerator loopsStream() {
+    if (lastTask != stepper.tasksRun() || stepper.current() == null) {
+      lastTask = stepper.tasksRun();
+      repeats = 0;
+    }
+    if (repeats < LOOP_LENGTH) {
+      RandomGenerator stream = callersStream();
+      if (stream == null) {
+        return null;
+      }
+      repeats = stream.equals(lastStream) ? repeats + 1 : 1;
+      lastStream = stream;
+    }
+    return lastStream;
+  }
+
   /** Null unless the caller is a host's own code. */
   private @Nullable RandomGenerator callersStream() {
     VirtualProcess process = stepper.current();
@@ -137,7 +161,8 @@ final class VirtualSources {
     for (StackFrame frame : VirtualJdk.applicationFrames()) {
       String type = frame.getClassName();
       if (VirtualJdk.isInfrastructure(frame)
-          || NEED_REAL_RANDOMNESS.stream().anyMatch(type::contains)) {
+          || needsRealRandomness.computeIfAbsent(
+              type, _ -> NEED_REAL_RANDOMNESS.stream().anyMatch(type::contains))) {
         return null;
       }
       if (caller == null && Failure.isUserCode(type)) {
