@@ -47,6 +47,10 @@ class SimulatorRulesTest {
   private static final String JDK_ADAPTERS =
       ".*\\.(application\\.Virtual\\w+|junit\\.Host)(\\$.*)?";
 
+  /** These run the hosts' virtual threads, one at a time, on the simulation's thread. */
+  private static final String THREAD_SCHEDULER =
+      ".*\\.application\\.Virtual(Thread\\w+|HostThread|Locks)(\\$.*)?";
+
   @ArchTest
   static final ArchRule the_fleet_has_no_class_cycle =
       slices()
@@ -141,6 +145,8 @@ class SimulatorRulesTest {
           .haveNameNotMatching(POOL_ADAPTERS)
           .and()
           .doNotHaveSimpleName("HangWatchdog") // its thread only observes a run
+          .and()
+          .haveNameNotMatching(THREAD_SCHEDULER)
           .should()
           .dependOnClassesThat()
           .haveNameMatching("java\\.util\\.concurrent\\..*(Pool|ForkJoin|Thread).*")

@@ -18,12 +18,15 @@ public final class Stepper {
   private static final int MAX_TASKS_AT_ONE_TIME = 100_000;
   private static final int MAX_POLLS_AT_ONE_TIME = 10_000_000;
 
+  static final String DEADLOCK = "deadlock";
+
   private record Check(String name, Runnable assertion) {}
 
   private final World world;
   private final Journal journal;
   private final ThreadGuard threads = new ThreadGuard();
   private final Warnings warnings = new Warnings(this);
+  private final VirtualThreads hostThreads = new VirtualThreads(this);
   private final List<Check> checks = new ArrayList<>();
   private @Nullable Failure failure;
 
@@ -71,9 +74,15 @@ public final class Stepper {
    */
   public void runScript(Runnable script, @Nullable ObjIntConsumer<String> log) {
     threads.watch(
-        new VirtualJdk(this)::intercept,
+        new VirtualThreadCalls(this, new VirtualJdk(this)::intercept),
         log == null ? null : line -> log.accept(line, currentHost()),
-        script);
+        () -> {
+          try {
+            script.run();
+          } finally {
+            hostThreads.close();
+          }
+        });
   }
 
   /** The process whose code is running, on any thread of the run; null for the script's own. */
@@ -92,7 +101,7 @@ public final class Stepper {
     if (current == null) {
       world.at(after(delayNanos), () -> runTask(null, task));
     } else {
-      current.after(delayNanos, task);
+      current.spawn(delayNanos, "async", task);
     }
   }
 
@@ -136,6 +145,20 @@ public final class Stepper {
     return threads;
   }
 
+  /** Where the run is executing now. Any thread may call this. */
+  public StackTraceElement[] stack() {
+    return hostThreads.stack();
+  }
+
+  VirtualThreads hostThreads() {
+    return hostThreads;
+  }
+
+  /** Whether the caller is a host's virtual thread, whose waits in the JDK take virtual time. */
+  boolean onHostThread() {
+    return hostThreads.running() != null;
+  }
+
   public Optional<Failure> failure() {
     return Optional.ofNullable(failure);
   }
@@ -150,6 +173,7 @@ public final class Stepper {
     checkControl();
     long endNanos = after(timeoutNanos);
     while (true) {
+      hostThreads.settle();
       runChecks();
       checkControl();
       if (condition.getAsBoolean()) {
@@ -173,7 +197,11 @@ public final class Stepper {
     if (inCallback) {
       fail(
           new IllegalStateException(
-              "application code and always() checks cannot block or control the cluster, because all hosts share one thread: use thenAccept() or the scheduler"));
+              "tasks and always() checks cannot block, and only the script can control the cluster: use thenAccept(), or block in a handler or on a virtual thread"
+                  + (hostThreads.unsupported() == null
+                      ? ""
+                      : ". In this run those cannot block either, because "
+                          + hostThreads.unsupported())));
     }
     if (failure != null) {
       throw new AssertionError(failure.describe(), failure.cause());
@@ -194,7 +222,7 @@ public final class Stepper {
   }
 
   boolean taskKilled() {
-    return taskKilled;
+    return taskKilled || hostThreads.unwinding();
   }
 
   boolean inCallback() {
@@ -203,7 +231,11 @@ public final class Stepper {
 
   /** Stands in for a blocking wait with a timeout. */
   boolean block(BooleanSupplier done, long timeoutNanos) {
-    return done.getAsBoolean() || (timeoutNanos > 0 && advanceUntil(done, timeoutNanos));
+    if (onHostThread()) {
+      return hostThreads.poll(done, timeoutNanos);
+    }
+    return hostThreads.runChildrenUntil(done)
+        || (timeoutNanos > 0 && advanceUntil(done, timeoutNanos));
   }
 
   /** Stands in for a blocking wait without a timeout. */
@@ -214,6 +246,13 @@ public final class Stepper {
     }
   }
 
+  /** Precedes a wait in the JDK, which a host's thread can perform by itself. */
+  void blockUnlessOnThread(BooleanSupplier done) {
+    if (!onHostThread()) {
+      block(done);
+    }
+  }
+
   /** Runs application code. An exception fails the run. */
   public void runApplication(@Nullable VirtualProcess process, Runnable task) {
     current = process;
@@ -221,10 +260,14 @@ public final class Stepper {
     tasksRun++;
     inCallback = true;
     try {
+      if (process != null) {
+        hostThreads.supported(); // the hooks must see the executors that the application creates
+      }
       task.run();
     } catch (RuntimeException | Error e) {
       fail(e);
     } finally {
+      hostThreads.taskEnded();
       inCallback = false;
       taskKilled = false;
       current = null;
@@ -267,8 +310,11 @@ public final class Stepper {
 
   /** Ends the run, even if user code catches the exception. */
   public void fail(String name, Throwable cause) {
-    if (failure == null && !taskKilled) {
+    if (failure == null && !taskKilled()) {
       String detail = Objects.requireNonNullElse(cause.getMessage(), cause.toString()).strip();
+      if (!inCallback && !name.startsWith(DEADLOCK)) {
+        detail += hostThreads.describeBlocked(); // they may be why the script gave up
+      }
       failure = new Failure(new Violation(name, world.nowNanos(), detail), cause);
       world.halt();
     }

@@ -40,37 +40,41 @@ final class VirtualFuture<T> extends CompletableFuture<T> {
 
   @Override
   public Executor defaultExecutor() {
-    return task -> process.after(0, task);
+    return task -> process.spawn(0, "async", task);
   }
 
   @Override
   public T join() {
-    process.stepper().block(this::isDone);
+    process.stepper().blockUnlessOnThread(this::isDone);
     return super.join();
   }
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    process.stepper().block(this::isDone);
+    process.stepper().blockUnlessOnThread(this::isDone);
     return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
+    if (process.stepper().onHostThread()) {
+      return super.get(timeout, unit);
+    }
     process.stepper().block(this::isDone, unit.toNanos(timeout));
     return super.get(0, unit);
   }
 
   @Override
   public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-    process.after(unit.toNanos(timeout), () -> completeExceptionally(new TimeoutException()));
+    process.spawn(
+        unit.toNanos(timeout), "timeout", () -> completeExceptionally(new TimeoutException()));
     return this;
   }
 
   @Override
   public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
-    process.after(unit.toNanos(timeout), () -> complete(value));
+    process.spawn(unit.toNanos(timeout), "timeout", () -> complete(value));
     return this;
   }
 }

@@ -163,7 +163,7 @@ final class VirtualJdk {
    * Whether this thread holds the read lock, in which case waiting for the write lock is a
    * deadlock.
    */
-  private static boolean holdsReadLock(Object sync) {
+  static boolean holdsReadLock(Object sync) {
     try {
       Method holds = sync.getClass().getSuperclass().getDeclaredMethod("getReadHoldCount");
       holds.setAccessible(true); // JdkHooks opened the package
@@ -192,7 +192,7 @@ final class VirtualJdk {
     String method = frame.getMethodName();
     return method.equals("<clinit>") // runs once per JVM, so it must not become part of one run
         // Releasing a lock may wake a virtual thread, which submits it to the JDK's pool.
-        || (type.equals("java.lang.VirtualThread") && !method.matches("start|joinNanos"))
+        || (type.equals("java.lang.VirtualThread") && !method.matches("start|run|park|\\w+Nanos"))
         || startsWithAny(type, INFRASTRUCTURE);
   }
 
@@ -226,7 +226,7 @@ final class VirtualJdk {
   }
 
   @SuppressWarnings("unchecked")
-  private static <E extends Exception> void throwUnchecked(Exception error) throws E {
+  static <E extends Exception> void throwUnchecked(Exception error) throws E {
     throw (E) error;
   }
 }

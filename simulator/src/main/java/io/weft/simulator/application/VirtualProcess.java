@@ -126,6 +126,11 @@ public final class VirtualProcess {
     environment.world().at(hardware.after(delayNanos), timer::fire);
   }
 
+  /** Schedules application code that has a thread of its own in production, and so may block. */
+  void spawn(long delayNanos, String name, Runnable task) {
+    after(delayNanos, () -> stepper.hostThreads().run(this, name, task));
+  }
+
   RandomGenerator stream(String purpose) {
     return environment.world().random().stream(purpose + "-" + start, host);
   }

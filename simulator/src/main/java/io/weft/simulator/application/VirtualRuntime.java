@@ -129,7 +129,7 @@ public final class VirtualRuntime implements MemberRuntime {
 
   @Override
   public void spawn(String name, Runnable task) {
-    dispatcher.dispatch(name, task);
+    dispatcher.dispatch(name, () -> stepper.hostThreads().run(process, name, task));
   }
 
   @Override
@@ -143,7 +143,7 @@ public final class VirtualRuntime implements MemberRuntime {
    */
   @Override
   public void await(CompletableFuture<?> future, long timeoutMillis) {
-    if (!stepper.inCallback()) {
+    if (!stepper.inCallback() || stepper.onHostThread()) {
       stepper.block(future::isDone, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
     }
   }

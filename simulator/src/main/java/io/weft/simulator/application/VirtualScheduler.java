@@ -1,7 +1,9 @@
 package io.weft.simulator.application;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +29,10 @@ public final class VirtualScheduler extends AbstractExecutorService
   private final VirtualProcess process;
   private final Stepper stepper;
   private final Set<Task<?>> queued = new LinkedHashSet<>();
+
+  /** The running task, and those that became due while it waited for a lock. */
+  private final Deque<Task<?>> due = new ArrayDeque<>();
+
   private boolean shutdown;
 
   private final class Task<V> extends FutureTask<V> implements ScheduledFuture<V> {
@@ -47,7 +53,7 @@ public final class VirtualScheduler extends AbstractExecutorService
     void enqueue(long delayNanos) {
       dueNanos = process.hardware().nanoTime() + Math.clamp(delayNanos, 0, Long.MAX_VALUE / 2);
       queued.add(this);
-      process.after(delayNanos, this::fire);
+      process.after(delayNanos, () -> runInOrder(this));
     }
 
     private void fire() {
@@ -80,13 +86,16 @@ public final class VirtualScheduler extends AbstractExecutorService
 
     @Override
     public V get() throws InterruptedException, ExecutionException {
-      stepper.block(this::isDone);
+      stepper.blockUnlessOnThread(this::isDone);
       return super.get();
     }
 
     @Override
     public V get(long timeout, TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException {
+      if (stepper.onHostThread()) {
+        return super.get(timeout, unit);
+      }
       stepper.block(this::isDone, unit.toNanos(timeout));
       return super.get(0, unit);
     }
@@ -105,6 +114,20 @@ public final class VirtualScheduler extends AbstractExecutorService
   public VirtualScheduler(VirtualProcess process) {
     this.process = process;
     this.stepper = process.stepper();
+  }
+
+  private void runInOrder(Task<?> task) {
+    due.addLast(task);
+    if (due.size() == 1) {
+      stepper.hostThreads().runTask(process, "scheduler", this::runDue);
+    }
+  }
+
+  private void runDue() {
+    while (!due.isEmpty() && process.alive()) {
+      due.getFirst().fire();
+      due.removeFirst();
+    }
   }
 
   private <V> Task<V> accept(Task<V> task, long delayNanos) {
@@ -193,7 +216,7 @@ public final class VirtualScheduler extends AbstractExecutorService
 
   @Override
   public boolean isTerminated() {
-    return shutdown && (queued.isEmpty() || !process.alive());
+    return shutdown && ((queued.isEmpty() && due.isEmpty()) || !process.alive());
   }
 
   @Override

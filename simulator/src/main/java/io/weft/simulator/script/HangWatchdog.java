@@ -2,6 +2,7 @@ package io.weft.simulator.script;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class HangWatchdog implements AutoCloseable {
 
   // Guarded by this.
   private LongSupplier virtualNanos = () -> 0;
+  private Supplier<StackTraceElement[]> stack = test::getStackTrace;
   private @Nullable String note;
   private long lastNanos;
   private Duration stalled = Duration.ZERO;
@@ -50,7 +52,13 @@ public final class HangWatchdog implements AutoCloseable {
   }
 
   /** Starts to watch another run of the seed. Its time is read from the watchdog's thread. */
-  public synchronized void watch(LongSupplier runNanos) {
+  public void watch(LongSupplier runNanos) {
+    watch(runNanos, test::getStackTrace);
+  }
+
+  /** Watches a run whose code may be on a host's virtual thread. */
+  synchronized void watch(LongSupplier runNanos, Supplier<StackTraceElement[]> runStack) {
+    stack = runStack;
     virtualNanos = runNanos;
     stalled = Duration.ZERO;
     running = Duration.ZERO;
@@ -110,7 +118,7 @@ public final class HangWatchdog implements AutoCloseable {
   private synchronized void print(String what) {
     warned = true;
     System.err.println(
-        Stream.of(test.getStackTrace())
+        Stream.of(stack.get())
             .limit(MAX_FRAMES)
             .map(frame -> "\n\tat " + frame)
             .collect(Collectors.joining("", describe(what), "")));

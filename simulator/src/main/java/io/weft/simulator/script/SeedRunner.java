@@ -97,7 +97,7 @@ public final class SeedRunner<T extends Testbed> {
       RunObserver observer,
       HangWatchdog watchdog) {
     try (T testbed = testbeds.apply(scenario, observer)) {
-      watchdog.watch(testbed.environment().world()::nowNanos);
+      watchdog.watch(testbed.environment().world()::nowNanos, testbed.stepper()::stack);
       Outcome outcome = new ScriptRun<>(testbed, plan).execute(body);
       outcome.failure().map(Failure::cause).ifPresent(watchdog::rejectInterrupt);
       outcome.threads().foreignCall().ifPresent(call -> rejectThread(outcome, call));

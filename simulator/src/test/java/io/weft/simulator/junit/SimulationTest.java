@@ -147,7 +147,7 @@ class SimulationTest {
 
   @Test
   void realThreadsAreReported() {
-    assertThat(failureOf(_ -> Thread.startVirtualThread(() -> {})))
+    assertThat(failureOf(_ -> Thread.ofPlatform().start(() -> {})))
         .contains("not deterministic", "created a thread at SimulationTest.java:");
     assertThat(
             failureOf(

@@ -1,0 +1,277 @@
+package io.weft.simulator.application;
+
+import io.weft.simulator.fleet.run.Stopwatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A virtual thread of a host. It is the thread's scheduler, so the JDK calls {@link #execute} when
+ * the thread can continue, and it replaces each timed wait with an untimed one and a virtual timer.
+ */
+final class VirtualHostThread implements Executor {
+  static final long FOREVER = Long.MAX_VALUE;
+
+  /** How long a thread waits in real time for work that it gave to a real thread. */
+  private static final long REAL_WORK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final int MAX_UNWINDS = 100;
+
+  private final VirtualThreads threads;
+  private final VirtualThreadInternals jdk;
+  private final VirtualProcess process;
+  private final Thread thread;
+  private final long number;
+  private final AtomicBoolean signalled = new AtomicBoolean();
+
+  /** Time that passed for this thread while the simulation stood still. */
+  private long skewNanos;
+
+  private long realWorkNanos;
+
+  /** Whether the next wait is this class's own, which the hooks must let through. */
+  private boolean ownWait;
+
+  private boolean pinned;
+  private boolean inObjectWait;
+  private int unwinds;
+  private @Nullable Timeout timeout;
+
+  /** Cached between turns, because a snapshot is slow. */
+  private VirtualThreadInternals.@Nullable Monitors monitors;
+
+  private record Timeout(long dueNanos, Runnable wake) {}
+
+  private interface Wait {
+    void run() throws InterruptedException;
+  }
+
+  VirtualHostThread(
+      VirtualThreads threads,
+      VirtualThreadInternals jdk,
+      VirtualProcess process,
+      Thread thread,
+      long number) {
+    this.number = number;
+    this.threads = threads;
+    this.jdk = jdk;
+    this.process = process;
+    this.thread = thread;
+  }
+
+  Thread thread() {
+    return thread;
+  }
+
+  /** The position in which the run started this thread. */
+  long number() {
+    return number;
+  }
+
+  VirtualThreadInternals.Monitors monitors() {
+    if (monitors == null) {
+      monitors = jdk.monitors(thread);
+    }
+    return monitors;
+  }
+
+  /** Runs the thread on the caller's platform thread until it blocks or ends. */
+  void resume() {
+    monitors = null;
+    jdk.run(thread);
+  }
+
+  /** Whether the thread will never run again. */
+  boolean gone() {
+    return !process.alive() || thread.getState() == Thread.State.TERMINATED;
+  }
+
+  VirtualProcess process() {
+    return process;
+  }
+
+  @Override
+  public void execute(Runnable continuation) {
+    threads.wake(this);
+  }
+
+  /** The clock of this thread's deadlines. */
+  long nanoTime() {
+    return process.hardware().nanoTime() + skewNanos;
+  }
+
+  /** Notes that the thread's next waits may be for a real thread, which needs real time. */
+  void expectRealWork() {
+    realWorkNanos = REAL_WORK_NANOS;
+  }
+
+  /** Replaces the JDK's park, unless it returns false. Callers tolerate an early return. */
+  boolean park(long nanos) {
+    if (ownWait || nanos <= 0 || thread.isInterrupted()) {
+      return false;
+    }
+    checkUnwinding();
+    Object blocker = LockSupport.getBlocker(thread);
+    if (VirtualJdk.calledByInfrastructure()
+        || threads.locks().heldOutside(blocker)
+        || (blocker == null && inSocketCall())) {
+      inRealTime(() -> LockSupport.parkNanos(nanos));
+    } else if (blocker != null && realWorkNanos > 0) {
+      realWorkNanos -= inRealTime(() -> LockSupport.parkNanos(Math.min(nanos, realWorkNanos)));
+    } else {
+      if (blocker != null && nanos == FOREVER && VirtualLocks.upgradesReadLock(blocker)) {
+        throw process.stepper().abort("deadlock: this thread holds the read lock of this lock");
+      }
+      inVirtualTime(nanos, () -> LockSupport.unpark(thread), LockSupport::park);
+    }
+    return true;
+  }
+
+  /** The application's own sockets are real, so their waits take real time. */
+  private static boolean inSocketCall() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.limit(10).anyMatch(f -> f.getClassName().startsWith("sun.nio.ch.")));
+  }
+
+  /** Replaces {@code Object.wait}, unless it returns false. */
+  @SuppressWarnings("WaitNotInLoop") // the application has the loop
+  boolean waitOn(Object monitor, long millis) {
+    if (ownWait || millis < 0) {
+      return false;
+    }
+    checkUnwinding();
+    // Thread.join waits on the Thread object if that is a platform thread.
+    if (monitor instanceof Thread || VirtualJdk.calledByInfrastructure()) {
+      inRealTime(() -> monitor.wait(millis));
+      return true;
+    }
+    inObjectWait = true;
+    try {
+      long nanos = millis == 0 ? FOREVER : TimeUnit.MILLISECONDS.toNanos(millis);
+      inVirtualTime(nanos, this::endWait, () -> monitor.wait(0));
+    } finally {
+      inObjectWait = false;
+    }
+    return true;
+  }
+
+  private void endWait() {
+    if (jdk.endWait(thread)) {
+      threads.wake(this);
+    }
+  }
+
+  private void inVirtualTime(long nanos, Runnable wake, Wait wait) {
+    if (nanos != FOREVER) {
+      Timeout mine =
+          new Timeout(process.hardware().nanoTime() + Math.min(nanos, FOREVER / 2), wake);
+      timeout = mine;
+      process.after(nanos, () -> expire(mine));
+    }
+    try {
+      perform(wait);
+    } finally {
+      timeout = null;
+    }
+    checkUnwinding();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a later wait may have an equal timeout
+  private void expire(Timeout expired) {
+    if (timeout == expired) {
+      timeout = null;
+      expired.wake().run();
+    }
+  }
+
+  /** The time until the current wait times out, or {@link #FOREVER}. */
+  long remainingNanos() {
+    return timeout == null ? FOREVER : timeout.dueNanos() - process.hardware().nanoTime();
+  }
+
+  /** Lets the current wait time out although the simulation's time stands still. */
+  void skipWait() {
+    if (timeout != null) {
+      skewNanos += remainingNanos();
+      expire(timeout);
+    }
+  }
+
+  private long inRealTime(Wait wait) {
+    Stopwatch stopwatch = new Stopwatch();
+    jdk.pin(true);
+    pinned = true;
+    try {
+      perform(wait);
+    } finally {
+      pinned = false;
+      jdk.pin(false);
+      skewNanos += stopwatch.nanos();
+    }
+    return stopwatch.nanos();
+  }
+
+  private void perform(Wait wait) {
+    ownWait = true;
+    try {
+      wait.run();
+    } catch (InterruptedException e) {
+      VirtualJdk.throwUnchecked(e); // Object.wait declares it
+    } finally {
+      ownWait = false;
+    }
+  }
+
+  /** Fails a wait that the JVM cannot suspend, since it would block all hosts. */
+  void checkPinnedWait() {
+    if (!pinned) {
+      throw process
+          .stepper()
+          .abort(
+              "the JVM cannot suspend a virtual thread below a native frame: block outside native callbacks");
+    }
+  }
+
+  /** Called by the JDK's unblocker thread, before it takes the thread off the waiting list. */
+  void signal() {
+    signalled.set(true);
+  }
+
+  boolean wantsMonitor() {
+    return inObjectWait || thread.getState() == Thread.State.BLOCKED;
+  }
+
+  /**
+   * Makes the thread runnable if its monitor was released. The JVM lists such a thread at once, so
+   * the result does not depend on when the unblocker thread gets to it.
+   */
+  boolean takeSignal() {
+    while (jdk.onWaitingList(thread)) {
+      LockSupport.parkNanos(10_000);
+    }
+    return signalled.getAndSet(false) && jdk.unblock(thread);
+  }
+
+  /** Makes the thread's next waits throw, and ends its current one. */
+  void unwind() {
+    unwinds = MAX_UNWINDS;
+    LockSupport.unpark(thread);
+    jdk.endWait(thread);
+    jdk.unblock(thread);
+  }
+
+  private void checkUnwinding() {
+    if (unwinds > 0) {
+      unwinds--;
+      throw new Error("the simulation has ended");
+    }
+  }
+
+  @Override
+  public String toString() {
+    String name = thread.getName().isEmpty() ? "a virtual thread" : "'" + thread.getName() + "'";
+    return name + " on host " + process.host() + (process.alive() ? "" : " (crashed)");
+  }
+}

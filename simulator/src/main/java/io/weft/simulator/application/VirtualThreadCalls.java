@@ -1,0 +1,117 @@
+package io.weft.simulator.application;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Condition;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the JDK calls that start or wait for a host's virtual thread, and passes on the rest. */
+final class VirtualThreadCalls implements BiPredicate<JdkCall, Object[]> {
+  private final Stepper stepper;
+  private final VirtualThreads threads;
+  private final BiPredicate<JdkCall, Object[]> others;
+
+  VirtualThreadCalls(Stepper stepper, BiPredicate<JdkCall, Object[]> others) {
+    this.stepper = stepper;
+    this.threads = stepper.hostThreads();
+    this.others = others;
+  }
+
+  @Override
+  public boolean test(JdkCall call, Object[] values) {
+    if (threads.scheduling()) {
+      return false;
+    }
+    return switch (call) {
+      case START_THREAD, USE_POOL -> !startsHostThread(values) && startRealWork(call, values);
+      // VirtualThreadHooks suspends a host's thread further down.
+      case JOIN, TIMED_GET, SLEEP, WAIT, PARK ->
+          threads.running() == null && waitOnCarrier(call, values);
+      default -> others.test(call, values);
+    };
+  }
+
+  private boolean startsHostThread(Object[] values) {
+    VirtualProcess process = stepper.current();
+    Object started = values[0];
+    if (threads.isThreadPerTaskExecutor(values[0])) {
+      if (!(values[1] instanceof Thread)) {
+        return true; // the executor calls start() again, with the thread
+      }
+      process = process == null ? threads.creator(values[0]) : process;
+      started = values[1];
+    }
+    if (!(started instanceof Thread thread) || !thread.isVirtual()) {
+      return false;
+    }
+    if (VirtualThreadHooks.of(thread) != null) {
+      return true;
+    }
+    threads.disown(thread);
+    return process != null
+        && !VirtualJdk.calledByInfrastructure()
+        && threads.adopt(process, thread);
+  }
+
+  private boolean startRealWork(JdkCall call, Object[] values) {
+    boolean redirected = others.test(call, values);
+    VirtualHostThread running = threads.running();
+    if (!redirected && running != null && !VirtualJdk.calledByInfrastructure()) {
+      running.expectRealWork();
+    }
+    return redirected;
+  }
+
+  /** The script and plain tasks cannot be suspended, so they run the threads that they wait for. */
+  private boolean waitOnCarrier(JdkCall call, Object[] values) {
+    if (threads.idle() || VirtualJdk.calledByInfrastructure()) {
+      return others.test(call, values);
+    }
+    if (call == JdkCall.PARK
+        && (threads.runChild() || awaitLock(values.length > 1 ? values[1] : null))) {
+      return true; // callers of park() check their condition again
+    }
+    if (call == JdkCall.WAIT && values[0] instanceof Condition && threads.hasChildren()) {
+      return false; // it releases its lock, and then parks
+    }
+    if (values[0] instanceof CompletableFuture<?> future
+        && threads.runChildrenUntil(future::isDone)) {
+      return false;
+    }
+    return others.test(call, values);
+  }
+
+  /** Advances time while a host's thread holds the lock; false if none does. */
+  private boolean awaitLock(@Nullable Object blocker) {
+    VirtualHostThread holder = threads.locks().lockHolder(blocker);
+    if (holder == null) {
+      return awaitReaders(blocker);
+    }
+    if (threads.locks().heldOutside(blocker)) {
+      return false;
+    }
+    if (stepper.inCallback() || holder.gone()) {
+      threads.failDeadlock(
+          VirtualThreads.CARRIER_BLOCKED, new Throwable().getStackTrace(), List.of(holder));
+      stepper.checkControl();
+    }
+    stepper.block(() -> !holder.equals(threads.locks().lockHolder(blocker)));
+    return true;
+  }
+
+  /** Read locks and stamped locks record no holder, so any suspended thread may be the one. */
+  private boolean awaitReaders(@Nullable Object blocker) {
+    if (blocker == null || !threads.locks().heldAnonymously(blocker)) {
+      return false;
+    }
+    if (stepper.inCallback()) {
+      threads.failDeadlock(
+          VirtualThreads.CARRIER_BLOCKED, new Throwable().getStackTrace(), threads.all());
+      stepper.checkControl();
+    }
+    long turns = threads.turns();
+    stepper.block(() -> threads.turns() != turns);
+    return true;
+  }
+}

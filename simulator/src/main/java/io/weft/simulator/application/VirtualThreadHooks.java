@@ -1,0 +1,189 @@
+package io.weft.simulator.application;
+
+import static java.lang.constant.ConstantDescs.CD_long;
+
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.lang.invoke.MethodHandles;
+import java.security.ProtectionDomain;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongUnaryOperator;
+import net.bytebuddy.agent.ByteBuddyAgent;
+import org.jspecify.annotations.Nullable;
+
+/** Rewrites the JDK so that each {@link VirtualHostThread} controls its waits and deadlines. */
+final class VirtualThreadHooks implements ClassFileTransformer {
+  /** The classes below {@code java} whose timed waits compute a deadline from nanoTime(). */
+  private static final List<String> TIMED_WAITS =
+      List.of(
+          "lang.Thread",
+          "lang.VirtualThread",
+          "util.concurrent.AbstractExecutorService",
+          "util.concurrent.CompletableFuture",
+          "util.concurrent.CompletableFuture$Signaller",
+          "util.concurrent.Exchanger",
+          "util.concurrent.FutureTask",
+          "util.concurrent.LinkedTransferQueue$DualNode",
+          "util.concurrent.Phaser$QNode",
+          "util.concurrent.ThreadPerTaskExecutor",
+          "util.concurrent.locks.AbstractQueuedLongSynchronizer",
+          "util.concurrent.locks.AbstractQueuedLongSynchronizer$ConditionObject",
+          "util.concurrent.locks.AbstractQueuedSynchronizer",
+          "util.concurrent.locks.AbstractQueuedSynchronizer$ConditionObject",
+          "util.concurrent.locks.StampedLock");
+
+  private static final ClassDesc FILTER = ClassDesc.of(LongUnaryOperator.class.getName());
+  private static final String FIELD = "filter";
+  private static volatile @Nullable VirtualThreadInternals installed;
+
+  /** The run whose script is on this thread. */
+  static final ThreadLocal<VirtualThreads> CARRIED = new ThreadLocal<>();
+
+  private final List<Class<?>> types = new ArrayList<>();
+
+  /** A generated class in java.base that holds the filter for nanoTime(). */
+  private final ClassDesc bridge =
+      ClassDesc.of("java.lang", "WeftDeadlines" + System.identityHashCode(this));
+
+  private VirtualThreadHooks() {}
+
+  static synchronized VirtualThreadInternals install() throws ReflectiveOperationException {
+    VirtualThreadInternals jdk = installed;
+    if (jdk == null) {
+      jdk = new VirtualThreadInternals();
+      // Links the callbacks now, because class loading may call a hook.
+      jdk.scheduler(Thread.ofVirtual().unstarted(() -> {}));
+      dispatch("", new Object[] {VirtualHostThread.class});
+      var scheduler = List.of(jdk.scheduler);
+      new JdkHooks(VirtualThreadHooks::dispatch)
+          .intercept(
+              Map.of(
+                  jdk.type,
+                  List.of(
+                      new JdkHooks.Site("park", "park(Nanos)?\\(.*", scheduler),
+                      new JdkHooks.Site("pinned", "parkOnCarrierThread\\(.*", scheduler),
+                      new JdkHooks.Site("signal", "compareAndSetOnWaitingList\\(.*", scheduler),
+                      new JdkHooks.Site("unblock", "unblock\\(.*", scheduler)),
+                  Object.class,
+                  List.of(new JdkHooks.Site("wait", "wait\\(J\\)V", List.of())),
+                  Executors.class,
+                  List.of(
+                      new JdkHooks.Site("executor", "newThreadPerTaskExecutor\\(.*", List.of())),
+                  FutureTask.class,
+                  List.of(new JdkHooks.Site("failed", "setException\\(.*", List.of()))));
+      new VirtualThreadHooks().redirectDeadlines();
+      installed = jdk;
+    }
+    return jdk;
+  }
+
+  /** The thread's controller, if a simulation runs it. */
+  static @Nullable VirtualHostThread of(@Nullable Thread thread) {
+    VirtualThreadInternals jdk = installed;
+    return jdk != null
+            && thread != null
+            && thread.isVirtual()
+            && jdk.scheduler(thread) instanceof VirtualHostThread host
+            && host.thread().equals(thread) // a new thread inherits its parent's scheduler
+        ? host
+        : null;
+  }
+
+  private static boolean dispatch(String tag, Object[] values) {
+    VirtualHostThread current = of(Thread.currentThread());
+    switch (tag) {
+      case "wait" -> {
+        return current != null && current.waitOn(values[0], (long) values[1]);
+      }
+      case "failed" -> {
+        if (current != null && values[1] instanceof Error error) {
+          current.process().stepper().fail(error); // nobody may read this future
+        }
+      }
+      case "executor" -> {
+        var run = current == null ? CARRIED.get() : current.process().stepper().hostThreads();
+        if (run != null) {
+          run.executorCreated(values[1]);
+        }
+      }
+      default -> {
+        return values[values.length - 1] instanceof VirtualHostThread thread
+            && dispatch(tag, values, thread);
+      }
+    }
+    return false;
+  }
+
+  private static boolean dispatch(String tag, Object[] values, VirtualHostThread thread) {
+    switch (tag) {
+      case "park" -> {
+        return thread.park(values[1] instanceof Long nanos ? nanos : VirtualHostThread.FOREVER);
+      }
+      case "pinned" -> thread.checkPinnedWait();
+      case "signal" -> thread.signal();
+      default -> {
+        return true; // the JDK's unblocker thread must not decide when a thread is runnable
+      }
+    }
+    return false;
+  }
+
+  private static long nanoTime(long realNanos) {
+    VirtualHostThread current = of(Thread.currentThread());
+    return current == null ? realNanos : current.nanoTime();
+  }
+
+  private void redirectDeadlines() throws ReflectiveOperationException {
+    for (String name : TIMED_WAITS) {
+      types.add(Class.forName("java." + name, false, null));
+    }
+    int flags = ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC | ClassFile.ACC_VOLATILE;
+    LongUnaryOperator filter = VirtualThreadHooks::nanoTime;
+    MethodHandles.privateLookupIn(Thread.class, MethodHandles.lookup())
+        .defineClass(ClassFile.of().build(bridge, type -> type.withField(FIELD, FILTER, flags)))
+        .getField(FIELD)
+        .set(null, filter);
+    Instrumentation instrumentation = ByteBuddyAgent.install();
+    instrumentation.addTransformer(this, true);
+    try {
+      instrumentation.retransformClasses(types.toArray(Class<?>[]::new));
+    } catch (UnmodifiableClassException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public byte @Nullable [] transform(
+      @Nullable ClassLoader loader,
+      String name,
+      @Nullable Class<?> type,
+      ProtectionDomain domain,
+      byte[] bytes) {
+    if (type == null || !types.contains(type)) {
+      return null;
+    }
+    return ClassFile.of()
+        .transformClass(
+            ClassFile.of().parse(bytes), ClassTransform.transformingMethodBodies(this::filter));
+  }
+
+  private void filter(CodeBuilder code, CodeElement element) {
+    code.with(element);
+    if (element instanceof InvokeInstruction call && call.name().equalsString("nanoTime")) {
+      code.getstatic(bridge, FIELD, FILTER).dup_x2().pop();
+      code.invokeinterface(FILTER, "applyAsLong", MethodTypeDesc.of(CD_long, CD_long));
+    }
+  }
+}
