@@ -234,7 +234,7 @@ public final class Stepper {
     if (onHostThread()) {
       return hostThreads.poll(done, timeoutNanos);
     }
-    return hostThreads.runChildrenUntil(done)
+    return hostThreads.children().runUntil(done, timeoutNanos)
         || (timeoutNanos > 0 && advanceUntil(done, timeoutNanos));
   }
 

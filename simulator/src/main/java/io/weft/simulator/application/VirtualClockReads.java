@@ -31,6 +31,7 @@ final class VirtualClockReads {
   Object read(JdkCall clock) {
     long hostNanos = process.hardware().nanoTime();
     advance(hostNanos);
+    process.clockRead(readNanos);
     if (clock == JdkCall.NANO_TIME) {
       return readNanos;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the thread can continue, and it replaces each timed wait with an untimed one and a virtual timer.
  */
 final class VirtualHostThread implements Executor {
-  static final long FOREVER = Long.MAX_VALUE;
+  static final long FOREVER = VirtualWaits.FOREVER;
 
   /** How long a thread waits in real time for work that it gave to a real thread. */
   private static final long REAL_WORK_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -165,8 +165,8 @@ final class VirtualHostThread implements Executor {
 
   private void inVirtualTime(long nanos, Runnable wake, Wait wait) {
     if (nanos != FOREVER) {
-      Timeout mine =
-          new Timeout(process.hardware().nanoTime() + Math.min(nanos, FOREVER / 2), wake);
+      nanos = Math.min(nanos, FOREVER / 4) + process.clockLeadNanos();
+      Timeout mine = new Timeout(process.hardware().nanoTime() + nanos, wake);
       timeout = mine;
       process.after(nanos, () -> expire(mine));
     }
@@ -189,6 +189,11 @@ final class VirtualHostThread implements Executor {
   /** The time until the current wait times out, or {@link #FOREVER}. */
   long remainingNanos() {
     return timeout == null ? FOREVER : timeout.dueNanos() - process.hardware().nanoTime();
+  }
+
+  /** The total time that the thread will have skipped after {@link #skipWait}, or FOREVER. */
+  long wakeNanos() {
+    return timeout == null ? FOREVER : skewNanos + remainingNanos();
   }
 
   /** Lets the current wait time out although the simulation's time stands still. */

@@ -19,6 +19,7 @@ public final class VirtualProcess {
   private final Set<Timer> timers = new LinkedHashSet<>();
   private final List<Runnable> backlog = new ArrayList<>();
   private final List<Runnable> rateListeners = new ArrayList<>();
+  private long latestReadNanos;
   private boolean paused;
   private boolean alive = true;
 
@@ -129,6 +130,15 @@ public final class VirtualProcess {
   /** Schedules application code that has a thread of its own in production, and so may block. */
   void spawn(long delayNanos, String name, Runnable task) {
     after(delayNanos, () -> stepper.hostThreads().run(this, name, task));
+  }
+
+  void clockRead(long nanos) {
+    latestReadNanos = nanos;
+  }
+
+  /** How far {@link VirtualClockReads} is ahead. A wait adds this, or it would seem too short. */
+  long clockLeadNanos() {
+    return Math.max(0, latestReadNanos - hardware.nanoTime());
   }
 
   RandomGenerator stream(String purpose) {

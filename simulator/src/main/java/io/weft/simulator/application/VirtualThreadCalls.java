@@ -24,10 +24,17 @@ final class VirtualThreadCalls implements BiPredicate<JdkCall, Object[]> {
       return false;
     }
     return switch (call) {
-      case START_THREAD, USE_POOL -> !startsHostThread(values) && startRealWork(call, values);
+      case START_THREAD, USE_POOL, USE_TIMER ->
+          !startsHostThread(values) && startRealWork(call, values);
       // VirtualThreadHooks suspends a host's thread further down.
       case JOIN, TIMED_GET, SLEEP, WAIT, PARK ->
           threads.running() == null && waitOnCarrier(call, values);
+      case POLL -> {
+        if (threads.running() == null) {
+          threads.children().onPoll();
+        }
+        yield others.test(call, values);
+      }
       default -> others.test(call, values);
     };
   }
@@ -68,16 +75,23 @@ final class VirtualThreadCalls implements BiPredicate<JdkCall, Object[]> {
     if (threads.idle() || VirtualJdk.calledByInfrastructure()) {
       return others.test(call, values);
     }
-    if (call == JdkCall.PARK
-        && (threads.runChild() || awaitLock(values.length > 1 ? values[1] : null))) {
-      return true; // callers of park() check their condition again
-    }
-    if (call == JdkCall.WAIT && values[0] instanceof Condition && threads.hasChildren()) {
-      return false; // it releases its lock, and then parks
-    }
-    if (values[0] instanceof CompletableFuture<?> future
-        && threads.runChildrenUntil(future::isDone)) {
-      return false;
+    VirtualThreadChildren children = threads.children();
+    if (call == JdkCall.PARK) {
+      if (children.runOne(VirtualWaits.timeout(call, values))
+          || awaitLock(values.length > 1 ? values[1] : null)) {
+        return true; // callers of park() check their condition again
+      }
+    } else if (call == JdkCall.SLEEP) {
+      children.onSleep((long) values[1]);
+    } else if (call == JdkCall.WAIT) {
+      if (values[0] instanceof Condition && !children.isEmpty()) {
+        return false; // it releases its lock, and then parks
+      }
+    } else if (!children.isEmpty() && values[0] instanceof CompletableFuture<?> future) {
+      long timeoutNanos = call == JdkCall.JOIN ? VirtualWaits.FOREVER : (long) values[1];
+      if (children.runUntil(future::isDone, timeoutNanos)) {
+        return false;
+      }
     }
     return others.test(call, values);
   }

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class VirtualThreads {
   private static final long MAX_FOREIGN_MONITOR_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int MAX_LISTED = 10;
-  private static final int MAX_CHILD_TURNS = 100_000;
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   static final String CARRIER_BLOCKED =
@@ -44,8 +43,7 @@ final class VirtualThreads {
   /** The threads that have not ended, including those of crashed processes. */
   private final Set<VirtualHostThread> threads = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  /** The threads that the current task has started, if that task is not on a thread itself. */
-  private final List<VirtualHostThread> children = new ArrayList<>();
+  private final VirtualThreadChildren children = new VirtualThreadChildren(this);
 
   /** The process that created each thread-per-task executor, by the executor's thread factory. */
   private final IdentityHashMap<Object, VirtualProcess> creators = new IdentityHashMap<>();
@@ -63,7 +61,6 @@ final class VirtualThreads {
   private volatile boolean unwinding;
   private long started;
   private final AtomicLong turns = new AtomicLong();
-  private int childTurns;
   private volatile @Nullable VirtualHostThread running;
 
   /** A handler's thread whose first turn is the current task. */
@@ -168,6 +165,10 @@ final class VirtualThreads {
     return (thread == null ? carrier : thread.thread()).getStackTrace();
   }
 
+  VirtualThreadChildren children() {
+    return children;
+  }
+
   long turns() {
     return turns.get();
   }
@@ -270,7 +271,7 @@ final class VirtualThreads {
   }
 
   /** Gives a turn to one of the process's runnable threads; false if it has none. */
-  private boolean runNext(VirtualProcess process) {
+  boolean runNext(VirtualProcess process) {
     RunQueue queue = queue(process);
     if (queue.runnable.isEmpty() || !process.alive()) {
       return false;
@@ -279,42 +280,9 @@ final class VirtualThreads {
     return true;
   }
 
-  boolean hasChildren() {
-    return !children.isEmpty();
-  }
-
-  /**
-   * Lets a task that cannot be suspended wait for the threads that it started, as a constructor
-   * may. Time cannot advance below a task, so their timed waits end at once. False if none can
-   * continue.
-   */
-  boolean runChild() {
-    return hasChildren()
-        && ++childTurns < MAX_CHILD_TURNS
-        && (runNext(children.getFirst().process()) || skipWait());
-  }
-
-  boolean runChildrenUntil(BooleanSupplier done) {
-    boolean progress = true;
-    while (progress && !done.getAsBoolean()) {
-      progress = runChild();
-    }
-    return progress;
-  }
-
   void taskEnded() {
     children.clear();
-    childTurns = 0;
     settle();
-  }
-
-  private boolean skipWait() {
-    var first =
-        children.stream()
-            .filter(thread -> thread.remainingNanos() != VirtualHostThread.FOREVER)
-            .min(Comparator.comparingLong(VirtualHostThread::remainingNanos));
-    first.ifPresent(VirtualHostThread::skipWait);
-    return first.isPresent();
   }
 
   private void turn(VirtualHostThread thread) {

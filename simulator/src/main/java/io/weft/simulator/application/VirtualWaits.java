@@ -3,6 +3,7 @@ package io.weft.simulator.application;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the waits of the simulation's own thread, which cannot be suspended. The script can
@@ -15,9 +16,10 @@ final class VirtualWaits {
   private static final long MIN_ADVANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The sum of the timeouts after which a task is taken to wait for virtual time. */
-  private static final long MAX_STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long MAX_STANDSTILL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long MAX_PARKS = TimeUnit.HOURS.toNanos(1) / MIN_WAIT_NANOS;
 
   private final Stepper stepper;
   private final VirtualPools pools;
@@ -25,6 +27,8 @@ final class VirtualWaits {
   private long lastTask = -1;
   private long lastNanos = -1;
   private long waitedNanos;
+  private @Nullable Object lastBlocker;
+  private long parks;
 
   VirtualWaits(Stepper stepper, VirtualPools pools, RealWork realWork) {
     this.stepper = stepper;
@@ -84,11 +88,30 @@ final class VirtualWaits {
       values[0] = returnsNanos ? values[1] : true;
       return true;
     }
+    if (call == JdkCall.PARK && nanos == FOREVER && advanceForHostThreads(values)) {
+      return true;
+    }
     permit(nanos);
     return false;
   }
 
-  private static long timeout(JdkCall call, Object[] values) {
+  /** Lets the script wait for a host's thread, by advancing a little each time that it parks. */
+  @SuppressWarnings("ReferenceEquality") // the same latch or future
+  private boolean advanceForHostThreads(Object[] values) {
+    if (stepper.inCallback() || realWork.started() || stepper.hostThreads().idle()) {
+      return false;
+    }
+    Object blocker = values[values.length - 1];
+    parks = blocker == lastBlocker ? parks + 1 : 0;
+    lastBlocker = blocker;
+    stepper.block(() -> false, MIN_WAIT_NANOS);
+    if (parks > MAX_PARKS) {
+      throw stepper.abort("the script still waits after a virtual hour");
+    }
+    return true;
+  }
+
+  static long timeout(JdkCall call, Object[] values) {
     for (Object value : values) {
       if (value instanceof Long amount) {
         if (values[values.length - 1] instanceof TimeUnit unit) {

@@ -311,7 +311,26 @@ class BlockingCodeTest {
           cluster.crash(1);
           cluster.advance(ofSeconds(2));
           assertThat(woke).containsExactly(2);
+          assertThat(pools.on(2).submit(() -> woke.remove(0)).get()).isEqualTo(2);
         });
+  }
+
+  @Test
+  void anEntryPointThatWaitsForASleepingThreadFailsOnlyAStrictTest() {
+    Simulation.Script<MemberCluster> script =
+        cluster ->
+            cluster.deploy(
+                _ -> {
+                  fork(() -> Thread.sleep(500)).join();
+                  Thread polled = fork(() -> Thread.sleep(5));
+                  while (polled.isAlive()) {
+                    Thread.sleep(1);
+                  }
+                  return polled;
+                });
+    run(1, script);
+    assertThatThrownBy(() -> Simulation.members(1).reports(reports).strict().run(script))
+        .hasMessageContainingAll("no virtual time passes", "at BlockingCodeTest.java:");
   }
 
   @Test

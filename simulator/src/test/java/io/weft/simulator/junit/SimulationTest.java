@@ -154,7 +154,7 @@ class SimulationTest {
                 host -> {
                   var call =
                       CompletableFuture.supplyAsync(
-                          host.clock()::millis, Thread::startVirtualThread);
+                          host.clock()::millis, task -> Thread.ofPlatform().start(task));
                   while (call.state() == Future.State.RUNNING) {
                     Thread.onSpinWait();
                   }
