@@ -22,7 +22,9 @@ enum JdkCall {
   SHUTDOWN(
       "util.concurrent.ScheduledThreadPoolExecutor shutdown",
       "util.concurrent.ForkJoinPool shutdown|close"),
-  SHUTDOWN_NOW("util.concurrent.ScheduledThreadPoolExecutor shutdownNow"),
+  SHUTDOWN_NOW(
+      "util.concurrent.ScheduledThreadPoolExecutor shutdownNow",
+      "util.concurrent.ForkJoinPool shutdownNow"),
   /** This and the next are hooked in their callers: see {@link ClockCallSites}. */
   NANO_TIME,
   CURRENT_TIME_MILLIS,

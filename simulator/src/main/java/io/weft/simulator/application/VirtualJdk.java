@@ -1,5 +1,7 @@
 package io.weft.simulator.application;
 
+import static io.weft.simulator.application.VirtualPools.COMMON_POOL;
+
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link JdkCall} of the simulation's thread in virtual time, warns of it, or fails the run.
  */
 final class VirtualJdk {
-  private static final Executor COMMON_POOL = new CompletableFuture<>().defaultExecutor();
 
   private static final String POOL =
       "a thread pool or parallel stream runs outside the simulation: use the host's scheduler()";

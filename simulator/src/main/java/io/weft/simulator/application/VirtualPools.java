@@ -6,11 +6,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletableFuture.AsynchronousCompletionTask;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * pools across the JVM, so a task belongs to the process that submitted it.
  */
 final class VirtualPools {
+  static final Executor COMMON_POOL = new CompletableFuture<>().defaultExecutor();
+
   private final Stepper stepper;
   private final RealWork realWork;
   private final List<Substitute> substitutes = new ArrayList<>();
@@ -126,13 +131,24 @@ final class VirtualPools {
         return each.scheduler();
       }
     }
-    substitutes.add(new Substitute(pool, process, new VirtualScheduler(process)));
+    boolean singleThreaded = pool instanceof ThreadPoolExecutor real && real.getCorePoolSize() <= 1;
+    var replaced = new VirtualScheduler.RealPool(singleThreaded, this::runReadyForWaitingTask);
+    substitutes.add(new Substitute(pool, process, new VirtualScheduler(process, replaced)));
     return substitutes.getLast().scheduler();
+  }
+
+  private void runReadyForWaitingTask() {
+    if (runReady()) {
+      stepper.warnings().add(Warnings.TASK_BLOCKS);
+    }
   }
 
   /** The real pool terminates at once, so an orderly shutdown first runs the tasks that are due. */
   @SuppressWarnings("ReferenceEquality") // the same pool
   void shutDown(Object pool, boolean now) {
+    if (pool == COMMON_POOL) {
+      return; // it ignores a shutdown
+    }
     if (!now) {
       runReady();
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single-threaded executor in virtual time, with the JDK's default shutdown policy. Tasks take no
@@ -33,7 +34,15 @@ public final class VirtualScheduler extends AbstractExecutorService
   /** The running task, and those that became due while it waited for a lock. */
   private final Deque<Task<?>> due = new ArrayDeque<>();
 
+  private final @Nullable RealPool replaces;
   private boolean shutdown;
+
+  /**
+   * A JDK pool that this scheduler stands in for. Its tasks may block, as on the pool's threads.
+   *
+   * @param beforeWait runs the ready tasks, since a waiting task would otherwise keep them out
+   */
+  record RealPool(boolean singleThreaded, Runnable beforeWait) {}
 
   private final class Task<V> extends FutureTask<V> implements ScheduledFuture<V> {
     /** 0 to run once. */
@@ -86,6 +95,7 @@ public final class VirtualScheduler extends AbstractExecutorService
 
     @Override
     public V get() throws InterruptedException, ExecutionException {
+      beforeWait();
       stepper.blockUnlessOnThread(this::isDone);
       return super.get();
     }
@@ -96,8 +106,15 @@ public final class VirtualScheduler extends AbstractExecutorService
       if (stepper.onHostThread()) {
         return super.get(timeout, unit);
       }
+      beforeWait();
       stepper.block(this::isDone, unit.toNanos(timeout));
       return super.get(0, unit);
+    }
+
+    private void beforeWait() {
+      if (replaces != null && stepper.inCallback() && !stepper.onHostThread() && !isDone()) {
+        replaces.beforeWait().run();
+      }
     }
 
     @Override
@@ -112,13 +129,24 @@ public final class VirtualScheduler extends AbstractExecutorService
   }
 
   public VirtualScheduler(VirtualProcess process) {
+    this(process, null);
+  }
+
+  VirtualScheduler(VirtualProcess process, @Nullable RealPool replaces) {
+    this.replaces = replaces;
     this.process = process;
     this.stepper = process.stepper();
   }
 
   private void runInOrder(Task<?> task) {
+    if (replaces != null && !replaces.singleThreaded()) {
+      stepper.hostThreads().run(process, "pool", task::fire);
+      return;
+    }
     due.addLast(task);
-    if (due.size() == 1) {
+    if (due.size() == 1 && replaces != null) {
+      stepper.hostThreads().run(process, "pool", this::runDue);
+    } else if (due.size() == 1) {
       stepper.hostThreads().runTask(process, "scheduler", this::runDue);
     }
   }

@@ -34,6 +34,7 @@ final class VirtualThreadHooks implements ClassFileTransformer {
           "util.concurrent.CompletableFuture",
           "util.concurrent.CompletableFuture$Signaller",
           "util.concurrent.Exchanger",
+          "util.concurrent.ForkJoinTask",
           "util.concurrent.FutureTask",
           "util.concurrent.LinkedTransferQueue$DualNode",
           "util.concurrent.Phaser$QNode",

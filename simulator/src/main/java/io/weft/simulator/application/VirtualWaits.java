@@ -135,10 +135,7 @@ final class VirtualWaits {
       throw blocked();
     }
     if (stepper.current() != null) {
-      stepper
-          .warnings()
-          .add(
-              "this call blocks the thread that all hosts share, so no virtual time passes: use a callback, a handler or a virtual thread");
+      stepper.warnings().add(Warnings.TASK_BLOCKS);
     }
   }
 

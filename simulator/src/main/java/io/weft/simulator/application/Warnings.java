@@ -6,6 +6,9 @@ import java.util.Set;
 
 /** Reports code that runs, but outside the seed's control. */
 public final class Warnings {
+  static final String TASK_BLOCKS =
+      "this call blocks the thread that all hosts share, so no virtual time passes: use a callback, a handler or a virtual thread";
+
   private final Stepper stepper;
   private Set<String> printed = new LinkedHashSet<>();
   private boolean strict;

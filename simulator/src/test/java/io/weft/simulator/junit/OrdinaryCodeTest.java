@@ -6,12 +6,15 @@ import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Scheduler;
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
 import dev.failsafe.Timeout;
+import dev.failsafe.function.CheckedRunnable;
+import io.weft.gossip.QueryFilter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -253,6 +257,81 @@ class OrdinaryCodeTest {
                       .thenAccept(see);
                 }))
         .containsExactly("2000 true", "5000 TimeoutExceededException", "50000 false");
+  }
+
+  @Test
+  void failsafeInterruptsAndRetriesBlockingCode() {
+    assertThat(
+            observe(
+                see -> {
+                  var timeout = Timeout.builder(ofSeconds(2)).withInterrupt().build();
+                  var retry = RetryPolicy.builder().withDelay(ofSeconds(1)).build();
+                  AtomicInteger tries = new AtomicInteger();
+                  CheckedRunnable slowTwice =
+                      () -> Thread.sleep(tries.incrementAndGet() % 3 == 0 ? 500 : 60_000);
+                  Thread.startVirtualThread(
+                      () -> {
+                        Failsafe.with(retry, timeout).run(slowTwice);
+                        see.accept("sync");
+                        Failsafe.with(retry, timeout).runAsync(slowTwice).join();
+                        see.accept("async");
+                      });
+                }))
+        .containsExactly("6500 sync", "13000 async");
+  }
+
+  @Test
+  void aBlockingHandlerKeepsItsHostsClocksAndSeed() {
+    List<String> replies = new ArrayList<>();
+    simulation()
+        .run(
+            cluster -> {
+              var members =
+                  cluster.deploy(
+                      host -> {
+                        var member = host.membership().start();
+                        member.answer(
+                            "slow",
+                            _ -> {
+                              long start = System.nanoTime();
+                              var stuck =
+                                  ForkJoinPool.commonPool()
+                                      .submit(() -> new CompletableFuture<>().join());
+                              assertThatThrownBy(() -> stuck.get(3, SECONDS))
+                                  .isInstanceOf(TimeoutException.class);
+                              assertThat((System.nanoTime() - start) / 1_000_000).isEqualTo(3000);
+                              assertThat(wallClocks()).containsOnly(host.clock().millis());
+                              replies.add(host.name() + randomValues());
+                              return new byte[0];
+                            });
+                        return member;
+                      });
+              cluster.jumpClock(2, ofHours(1));
+              cluster.advance(ofSeconds(5));
+              members.on(1).query("slow", new byte[0], QueryFilter.ALL, ofSeconds(9)).join();
+            });
+    assertThat(replies).hasSize(4);
+    assertThat(replies.subList(0, 2)).doesNotHaveDuplicates().isEqualTo(replies.subList(2, 4));
+  }
+
+  @Test
+  void aScheduledPoolsTasksOverlapOnlyIfItHasSeveralThreads() {
+    for (int threads : new int[] {1, 2}) {
+      List<String> seen =
+          observe(
+              see -> {
+                var pool = Executors.newScheduledThreadPool(threads);
+                for (int i = 0; i < 2; i++) {
+                  pool.submit(
+                      () -> {
+                        Thread.sleep(1000);
+                        see.accept("done");
+                        return 0;
+                      });
+                }
+              });
+      assertThat(seen).containsExactly("1000 done", 2000 / threads + " done");
+    }
   }
 
   @Test

@@ -118,6 +118,9 @@ class RealThreadsTest {
 
   @Test
   void aTaskThatWaitsWithoutNeedingVirtualTimeIsWarned() {
+    try (var scheduled = Executors.newSingleThreadScheduledExecutor()) {
+      serviceWarns("blocks", _ -> assertThat(scheduled.submit(() -> 1).get()).isOne());
+    }
     serviceWarns("blocks", _ -> assertThat(CompletableFuture.supplyAsync(() -> 1).join()).isOne());
     serviceWarns(
         "blocks", _ -> assertThat(ForkJoinPool.commonPool().submit(() -> 1).get()).isOne());
