@@ -46,6 +46,7 @@ final class MemberCore {
   static final long SEED_LINK_MILLIS = 10_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long SEED_LINK_GRACE_NANOS = 1_000 * NANOS_PER_MILLI;
   private static final String LABELS = "@labels";
 
   private final GossipCore gossip;
@@ -223,6 +224,9 @@ final class MemberCore {
     }
     if (links.nextDeadlineNanos() <= nowNanos) {
       step(nowNanos, new LinkInput.Timer());
+    }
+    if (users.awaitsReplies()) { // a reply is sent once, and would be lost with its link
+      seedLinks.replaceAll((peer, end) -> end > nowNanos ? end : nowNanos + SEED_LINK_GRACE_NANOS);
     }
     seedLinks.entrySet().removeIf(link -> seedLinkEnds(nowNanos, link.getKey(), link.getValue()));
     drain(nowNanos);

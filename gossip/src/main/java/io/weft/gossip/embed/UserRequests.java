@@ -30,6 +30,11 @@ final class UserRequests {
     core.accept(input.apply(ticket));
   }
 
+  /** Whether a query of this member is open. Events get their outcome within one step. */
+  boolean awaitsReplies() {
+    return !waiting.isEmpty();
+  }
+
   /** The handler either replies through the core, or returns false if it is overloaded. */
   void handle(String name, Predicate<Query> handler) {
     handlers.put(name, handler);

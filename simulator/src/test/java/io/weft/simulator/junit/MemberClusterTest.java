@@ -47,6 +47,20 @@ class MemberClusterTest {
   }
 
   @Test
+  void aQueryLosesNoAnswerWhenTheLinksToSeedsClose() {
+    Simulation.members(3)
+        .seeds(20)
+        .run(
+            cluster -> {
+              var nodes = cluster.deploy(host -> host.membership().start());
+              nodes.running().forEach(node -> node.answer("echo", query -> query.payload()));
+              cluster.advance(ofSeconds(10));
+              var result = nodes.on(1).query("echo", new byte[1], QueryFilter.ALL, ofSeconds(3));
+              assertThat(result.join().answers()).isEqualTo(3);
+            });
+  }
+
+  @Test
   void aListenerAddedDuringAPartitionGetsTheRecordsAfterIt() {
     THREE.run(
         cluster -> {
