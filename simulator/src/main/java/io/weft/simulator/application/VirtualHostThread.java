@@ -35,7 +35,7 @@ final class VirtualHostThread implements Executor {
   private boolean ownWait;
 
   private boolean pinned;
-  private boolean inObjectWait;
+  private volatile @Nullable Object awaited;
   private int unwinds;
   private @Nullable Timeout timeout;
 
@@ -72,9 +72,16 @@ final class VirtualHostThread implements Executor {
 
   VirtualThreadInternals.Monitors monitors() {
     if (monitors == null) {
-      monitors = jdk.monitors(thread);
+      monitors = snapshotMonitors();
     }
     return monitors;
+  }
+
+  /** The JVM does not name the monitor of a compiled {@code Object.wait}, and lists it as held. */
+  VirtualThreadInternals.Monitors snapshotMonitors() {
+    VirtualThreadInternals.Monitors seen = jdk.monitors(thread);
+    Object monitor = awaited;
+    return monitor == null ? seen : new VirtualThreadInternals.Monitors(seen.held(), monitor);
   }
 
   /** Runs the thread on the caller's platform thread until it blocks or ends. */
@@ -147,12 +154,12 @@ final class VirtualHostThread implements Executor {
       inRealTime(() -> monitor.wait(millis));
       return true;
     }
-    inObjectWait = true;
+    awaited = monitor;
     try {
       long nanos = millis == 0 ? FOREVER : TimeUnit.MILLISECONDS.toNanos(millis);
       inVirtualTime(nanos, this::endWait, () -> monitor.wait(0));
     } finally {
-      inObjectWait = false;
+      awaited = null;
     }
     return true;
   }
@@ -245,7 +252,7 @@ final class VirtualHostThread implements Executor {
   }
 
   boolean wantsMonitor() {
-    return inObjectWait || thread.getState() == Thread.State.BLOCKED;
+    return awaited != null || thread.getState() == Thread.State.BLOCKED;
   }
 
   /**
@@ -253,10 +260,17 @@ final class VirtualHostThread implements Executor {
    * the result does not depend on when the unblocker thread gets to it.
    */
   boolean takeSignal() {
+    return (jdk.onWaitingList(thread) || signalled.get()) && jdk.unblock(thread);
+  }
+
+  /**
+   * Forgets the signal for an earlier wait, which the unblocker thread may not have reached yet.
+   */
+  void clearSignal() {
     while (jdk.onWaitingList(thread)) {
       LockSupport.parkNanos(10_000);
     }
-    return signalled.getAndSet(false) && jdk.unblock(thread);
+    signalled.set(false);
   }
 
   /** Makes the thread's next waits throw, and ends its current one. */

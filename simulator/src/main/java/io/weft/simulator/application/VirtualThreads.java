@@ -289,9 +289,11 @@ final class VirtualThreads {
     turns.incrementAndGet();
     scheduling = true;
     try {
-      do {
-        mount(thread);
-      } while (thread.thread().getState() == Thread.State.BLOCKED && awaitForeignMonitor(thread));
+      mount(thread);
+      if (thread.wantsMonitor()) {
+        thread.clearSignal();
+        awaitForeignMonitor(thread);
+      }
       monitorWaiters.remove(thread);
       if (!thread.thread().isAlive()) {
         threads.remove(thread);
@@ -341,20 +343,24 @@ final class VirtualThreads {
   }
 
   /** Waits in real time if the monitor's holder is outside the simulation, as a logger's may be. */
-  private boolean awaitForeignMonitor(VirtualHostThread thread) {
-    Object monitor = thread.monitors().wanted();
-    if (monitor != null && (Thread.holdsLock(monitor) || locks().monitorHolder(monitor) != null)) {
-      return false;
-    }
+  private void awaitForeignMonitor(VirtualHostThread thread) {
     Stopwatch stopwatch = new Stopwatch();
-    while (!thread.takeSignal()) {
+    while (thread.thread().getState() == Thread.State.BLOCKED) {
+      Object monitor = thread.monitors().wanted();
+      if (monitor != null
+          && (Thread.holdsLock(monitor) || locks().monitorHolder(monitor) != null)) {
+        return;
+      }
       if (stopwatch.nanos() > MAX_FOREIGN_MONITOR_NANOS) {
         failDeadlock("a thread outside the simulation keeps a monitor", List.of(thread));
-        return false;
+        return;
       }
       LockSupport.parkNanos(50_000);
+      if (jdk().unblock(thread.thread())) { // it blocks again if the monitor is still taken
+        mount(thread);
+        thread.clearSignal();
+      }
     }
-    return true;
   }
 
   private void checkDeadlock(VirtualHostThread thread) {
@@ -387,7 +393,7 @@ final class VirtualThreads {
     Object monitor = jdk().monitors(carrier).wanted();
     for (VirtualHostThread holder : all()) {
       if (monitor != null
-          && jdk().monitors(holder.thread()).holds(monitor)
+          && holder.snapshotMonitors().holds(monitor)
           && carrier.getState() == Thread.State.BLOCKED
           && jdk().monitors(carrier).wants(monitor)
           && turn == turns()) {
@@ -459,7 +465,6 @@ final class VirtualThreads {
       before = threads.size();
       for (VirtualHostThread thread : users) {
         if (thread.thread().isAlive()) {
-          thread.takeSignal();
           thread.unwind();
           mount(thread);
         }

@@ -286,6 +286,62 @@ class BlockingCodeTest {
   }
 
   @Test
+  void aMonitorIsHandedOverOftenEnoughForTheJitToCompileItsWaits() {
+    run(
+        1,
+        cluster -> {
+          int[] turn = {0};
+          List<Code> players = new ArrayList<>();
+          for (int player : List.of(0, 1, 2)) {
+            players.add(
+                () -> {
+                  synchronized (turn) {
+                    while (turn[0] < 600) {
+                      if (turn[0] % 3 == player) {
+                        turn[0]++;
+                        turn.notifyAll();
+                        Thread.sleep(2);
+                      }
+                      turn.wait(1);
+                    }
+                  }
+                });
+          }
+          forkAll(cluster, players.toArray(Code[]::new));
+          cluster.await("all turns are taken", ofSeconds(9), () -> turn[0] == 600);
+        });
+  }
+
+  @Test
+  void aThreadWaitsInRealTimeForAMonitorThatAnotherTestHolds() throws Exception {
+    Object shared = new Object();
+    var waiter = new CompletableFuture<Thread>();
+    var test =
+        new FutureTask<>(
+            () ->
+                run(
+                    1,
+                    cluster -> {
+                      List<String> log = new ArrayList<>();
+                      forkAll(
+                          cluster,
+                          () -> {
+                            waiter.complete(Thread.currentThread());
+                            synced(shared, () -> log.add("entered"));
+                          });
+                      cluster.advance(ofMillis(1));
+                      assertThat(log).hasSize(1);
+                    }));
+    synchronized (shared) {
+      Thread.ofPlatform().start(test);
+      while (waiter.join().getState() != Thread.State.BLOCKED) {
+        Thread.sleep(1);
+      }
+    }
+    test.get();
+  }
+
+  @Test
   void anExecutorBelongsToTheHostThatCreatedIt() {
     run(
         1,
