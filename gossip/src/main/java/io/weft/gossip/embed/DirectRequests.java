@@ -81,7 +81,7 @@ final class DirectRequests {
                         core.countDropped("SEND_FAILED");
                         end.accept(new Failure(Reason.CLOSED, false, "this member is leaving"));
                       }
-                    }));
+                    }), loop::putForLink);
     CompletableFuture<T> result = runtime.newFuture();
     var unused =
         ended.whenComplete( // the caller's callbacks may block on the loop
@@ -163,7 +163,7 @@ final class DirectRequests {
                     (payload, error) -> {
                       Outcome outcome = outcome(inbound.oneWay() ? new byte[0] : payload, error);
                       trace("response sent", "handler failed", name, request.from(), outcome);
-                      loop.put(batched((core, now) -> core.requests().respond(inbound, outcome)));
+                      loop.putForLink(batched((core, now) -> core.requests().respond(inbound, outcome)));
                     });
               });
           return true;

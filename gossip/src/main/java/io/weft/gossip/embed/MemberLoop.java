@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ final class MemberLoop implements TransportListener {
 
   /** Pending asynchronous operations; the core bounds their number. */
   private final Map<Long, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
+
+  /** The transport thread that last received a request or response. */
+  private volatile @Nullable Executor requestThread;
 
   private volatile boolean closed;
   private volatile @Nullable Throwable failure;
@@ -74,6 +79,16 @@ final class MemberLoop implements TransportListener {
   /** Queues a task, blocking while the queue is full. */
   void put(Task task) {
     loop.execute(() -> run(task));
+  }
+
+  /** Queues a task that sends on a request link, preferably for the thread that will write. */
+  void putForLink(Task task) {
+    Executor helper = requestThread;
+    if (helper == null) {
+      put(task);
+    } else {
+      loop.execute(() -> run(task), helper);
+    }
   }
 
   /** Runs a function on the loop thread and waits for its result. */
@@ -116,10 +131,14 @@ final class MemberLoop implements TransportListener {
 
   /** Starts an asynchronous operation, which fails if the loop stops. */
   <T> CompletableFuture<T> submit(Function<CompletableFuture<T>, Task> task) {
+    return submit(task, this::put);
+  }
+
+  <T> CompletableFuture<T> submit(Function<CompletableFuture<T>, Task> task, Consumer<Task> queue) {
     CompletableFuture<T> result = runtime.newFuture();
     long number = numbers.incrementAndGet();
     pending.put(number, result);
-    put(task.apply(result));
+    queue.accept(task.apply(result));
     if (closed) {
       failPending(); // the queue may never be polled again
     }
@@ -233,7 +252,13 @@ final class MemberLoop implements TransportListener {
 
   @Override
   public void message(long linkId, Channel channel, byte[] payload) {
-    put((c, now) -> c.message(now, linkId, channel, payload));
+    Task task = (c, now) -> c.message(now, linkId, channel, payload);
+    if (channel == Channel.REQUEST) {
+      requestThread = transport.executor(linkId).orElse(null);
+      loop.execute(() -> run(task), Runnable::run);
+    } else {
+      put(task);
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.weft.security.secret.ClusterSecret;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,11 @@ public interface MemberRuntime {
   interface Loop {
     /** Submits a task. If it throws, the loop reports that and stops. */
     void execute(Runnable task);
+
+    /** Submits a task, and may ask {@code helper} to run the queued tasks to save a wake-up. */
+    default void execute(Runnable task, Executor helper) {
+      execute(task);
+    }
 
     /** Stops without running queued tasks. */
     void close();

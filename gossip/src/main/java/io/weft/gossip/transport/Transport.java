@@ -2,6 +2,8 @@ package io.weft.gossip.transport;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.security.identity.NodeId;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,11 @@ public interface Transport extends AutoCloseable {
    * Closes a link after earlier sends. If it was open, {@link TransportListener#closed} follows.
    */
   void close(long linkId);
+
+  /** The thread that reads and writes an open link, if there is one. Its tasks must not block. */
+  default Optional<Executor> executor(long linkId) {
+    return Optional.empty();
+  }
 
   /** Returns the bound address and port. */
   PeerAddress localAddress();

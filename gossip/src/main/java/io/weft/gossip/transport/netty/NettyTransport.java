@@ -36,6 +36,8 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -359,6 +361,13 @@ public final class NettyTransport implements Transport {
     if (link != null && ctx != null) {
       ctx.executor().execute(() -> link.end("closed by this side"));
     }
+  }
+
+  @Override
+  public Optional<Executor> executor(long linkId) {
+    LinkHandler link = links.get(linkId);
+    ChannelHandlerContext ctx = link == null ? null : link.context();
+    return ctx == null ? Optional.empty() : Optional.of(ctx.executor());
   }
 
   @Override
