@@ -81,7 +81,8 @@ final class DirectRequests {
                         core.countDropped("SEND_FAILED");
                         end.accept(new Failure(Reason.CLOSED, false, "this member is leaving"));
                       }
-                    }), loop::putForLink);
+                    }),
+            loop::putForLink);
     CompletableFuture<T> result = runtime.newFuture();
     var unused =
         ended.whenComplete( // the caller's callbacks may block on the loop
@@ -163,7 +164,8 @@ final class DirectRequests {
                     (payload, error) -> {
                       Outcome outcome = outcome(inbound.oneWay() ? new byte[0] : payload, error);
                       trace("response sent", "handler failed", name, request.from(), outcome);
-                      loop.putForLink(batched((core, now) -> core.requests().respond(inbound, outcome)));
+                      loop.putForLink(
+                          batched((core, now) -> core.requests().respond(inbound, outcome)));
                     });
               });
           return true;

@@ -91,7 +91,7 @@ final class MemberLoop implements TransportListener {
     }
   }
 
-  /** Runs a function on the loop thread and waits for its result. */
+  /** Runs a function on the loop and waits for its result. */
   <T> T call(Function<MemberCore, T> function) {
     CompletableFuture<T> result = new CompletableFuture<>();
     put(
@@ -106,7 +106,7 @@ final class MemberLoop implements TransportListener {
   }
 
   /**
-   * Runs a task on the loop thread and waits for it.
+   * Runs a task on the loop and waits for it.
    *
    * @throws IllegalArgumentException if the core rejects it, leaving its state unchanged
    */

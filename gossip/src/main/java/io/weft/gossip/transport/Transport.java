@@ -21,7 +21,7 @@ public interface Transport extends AutoCloseable {
   /** Maximum datagram size. The sender must consider the path MTU. */
   int MAX_DATAGRAM_BYTES = 16 * 1024;
 
-  /** Starts receiving. The listener is called on transport threads and must only enqueue. */
+  /** Starts receiving. The listener is called on transport threads and must not block. */
   void start(TransportListener listener);
 
   /** Sends a best-effort datagram. */

@@ -5,8 +5,8 @@ import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 
 /**
- * Receives {@link Transport} events on transport threads, so it must only enqueue. It takes
- * ownership of the arrays.
+ * Receives {@link Transport} events on transport threads, so it must not block. It takes ownership
+ * of the arrays.
  */
 public interface TransportListener {
 

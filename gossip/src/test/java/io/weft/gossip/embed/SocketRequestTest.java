@@ -249,6 +249,8 @@ class SocketRequestTest {
     String launcher = System.getenv().getOrDefault(variable, "");
     new Prerequisite("released")
         .require(!launcher.isEmpty(), "set " + variable + " to that release's launcher");
+    Path libraries = Path.of(launcher).resolveSibling("target/dist/lib");
+    assertThat(libraries).as("the build of " + variable).isDirectory();
     Path source =
         Files.writeString(
             directory.resolve("Old.java"),
@@ -268,7 +270,7 @@ class SocketRequestTest {
             System.getProperty("java.home") + "/bin/java",
             "-XX:TieredStopAtLevel=1",
             "-cp",
-            Path.of(launcher).resolveSibling("target/dist/lib") + "/*",
+            libraries + "/*",
             source.toString(),
             SECRET.format(),
             client.self().address().toString())

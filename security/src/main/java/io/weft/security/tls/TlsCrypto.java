@@ -1,6 +1,8 @@
 package io.weft.security.tls;
 
+import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
+import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import javax.crypto.Cipher;
 import javax.crypto.NoSuchPaddingException;
@@ -31,7 +33,7 @@ final class TlsCrypto extends JcaTlsCryptoProvider {
 
     @Override
     public Cipher createCipher(String algorithm)
-        throws java.security.NoSuchAlgorithmException, NoSuchPaddingException {
+        throws NoSuchAlgorithmException, NoSuchPaddingException {
       if (algorithm.equals(AES_GCM)) {
         try {
           return Cipher.getInstance(algorithm, JDK);
@@ -40,6 +42,20 @@ final class TlsCrypto extends JcaTlsCryptoProvider {
         }
       }
       return super.createCipher(algorithm);
+    }
+
+    /** Runs for every record, and Bouncy Castle's own parameters go through ASN.1. */
+    @Override
+    public AlgorithmParameters createAlgorithmParameters(String algorithm)
+        throws NoSuchAlgorithmException {
+      if (algorithm.equals("GCM")) {
+        try {
+          return AlgorithmParameters.getInstance(algorithm, JDK);
+        } catch (GeneralSecurityException e) {
+          // Fall back to the slower implementation.
+        }
+      }
+      return super.createAlgorithmParameters(algorithm);
     }
   }
 }

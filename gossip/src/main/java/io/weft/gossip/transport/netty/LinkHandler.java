@@ -54,6 +54,9 @@ final class LinkHandler extends ByteToMessageDecoder {
   private boolean ready;
   private boolean ended;
   private int timeouts;
+  private byte @Nullable [] incomplete;
+  private int receivedBytes;
+  private int channelCode;
   private String cause = "the peer closed the link";
   private boolean lost = true;
   private @Nullable ChannelHandlerContext context;
@@ -163,9 +166,25 @@ final class LinkHandler extends ByteToMessageDecoder {
     frame(in);
   }
 
+  /** Copies a message straight from each TLS record, so that Netty need not merge the records. */
   private void frame(ByteBuf in) {
-    if (in.readableBytes() < LinkFrames.LENGTH_BYTES) {
+    byte[] payload = incomplete != null ? incomplete : header(in);
+    if (payload == null) {
       return;
+    }
+    int count = Math.min(in.readableBytes(), payload.length - receivedBytes);
+    in.readBytes(payload, receivedBytes, count);
+    receivedBytes += count;
+    incomplete = receivedBytes < payload.length ? payload : null;
+    if (incomplete == null) {
+      deliver(payload);
+    }
+  }
+
+  /** Reads a frame's header, and returns the array for its message. */
+  private byte @Nullable [] header(ByteBuf in) {
+    if (in.readableBytes() < LinkFrames.LENGTH_BYTES) {
+      return null;
     }
     int length = in.getInt(in.readerIndex());
     int limit =
@@ -178,16 +197,19 @@ final class LinkHandler extends ByteToMessageDecoder {
               + " bytes; 1 to "
               + limit
               + " are allowed");
-      return;
+      return null;
     }
-    if (in.readableBytes() < LinkFrames.LENGTH_BYTES + length) {
-      return;
+    if (in.readableBytes() == LinkFrames.LENGTH_BYTES) {
+      return null;
     }
     in.skipBytes(LinkFrames.LENGTH_BYTES);
-    int code = in.readUnsignedByte();
-    byte[] payload = new byte[length - 1];
-    in.readBytes(payload);
-    Channel channel = Channel.ofCode(code);
+    channelCode = in.readUnsignedByte();
+    receivedBytes = 0;
+    return new byte[length - 1];
+  }
+
+  private void deliver(byte[] payload) {
+    Channel channel = Channel.ofCode(channelCode);
     if (channel == null) {
       return; // a keepalive, or a newer peer's channel
     }

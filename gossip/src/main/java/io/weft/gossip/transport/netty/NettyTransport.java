@@ -11,6 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -35,8 +36,8 @@ import io.weft.security.tls.TlsStream;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -247,6 +248,7 @@ public final class NettyTransport implements Transport {
    */
   static void pipeline(NioSocketChannel channel, SslHandler tls, LinkHandler handler) {
     tls.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
+    channel.config().setAllocator(RecordAllocator.INSTANCE);
     channel
         .pipeline()
         .addLast(
@@ -266,8 +268,18 @@ public final class NettyTransport implements Transport {
 
   @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
+    EventLoop loop = loops.next();
+    if (loop.inEventLoop()) { // Netty would set up TLS and report failures on the caller's stack
+      loop.execute(() -> dial(loop, linkId, to, expected));
+    } else {
+      dial(loop, linkId, to, expected);
+    }
+  }
+
+  private void dial(EventLoop loop, long linkId, PeerAddress to, @Nullable NodeId expected) {
     LinkHandler handler = new LinkHandler(new Dialled(linkId), true, expected);
     connect(
+            loop,
             to,
             new ChannelInitializer<NioSocketChannel>() {
               @Override
@@ -288,7 +300,7 @@ public final class NettyTransport implements Transport {
    * Opens and closes a TCP connection without TLS. On success, calls back on a transport thread.
    */
   public void checkPort(PeerAddress to, Runnable open) {
-    connect(to, new ChannelInboundHandlerAdapter())
+    connect(loops.next(), to, new ChannelInboundHandlerAdapter())
         .addListener(
             (ChannelFuture f) -> {
               if (f.isSuccess()) {
@@ -298,9 +310,9 @@ public final class NettyTransport implements Transport {
             });
   }
 
-  private ChannelFuture connect(PeerAddress to, ChannelHandler handler) {
+  private ChannelFuture connect(EventLoop loop, PeerAddress to, ChannelHandler handler) {
     return new Bootstrap()
-        .group(loops)
+        .group(loop)
         .channel(NioSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
