@@ -21,6 +21,7 @@ public final class VirtualHardware implements Disk.Owner {
   private final DiskHealth diskHealth;
   private final HostClock clock = new HostClock(0, 1);
   private @Nullable Disk disk;
+  private @Nullable ActivityTap tap;
   private @Nullable Runnable crashAtSync;
   private boolean syncMayFail;
 
@@ -51,6 +52,21 @@ public final class VirtualHardware implements Disk.Owner {
 
   private long remainingSlewNanos() {
     return slewNanos == 0 ? 0 : Math.max(0, slewNanos - (nanoTime() - slewStartNanos) / 2);
+  }
+
+  public void watch(ActivityTap watcher) {
+    tap = watcher;
+  }
+
+  @Nullable ActivityTap tap() {
+    return tap;
+  }
+
+  @Override
+  public void afterWrite(int bytes) {
+    if (tap != null) {
+      tap.written(bytes);
+    }
   }
 
   long nanoTime() {

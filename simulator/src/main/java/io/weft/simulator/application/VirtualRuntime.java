@@ -163,6 +163,10 @@ public final class VirtualRuntime implements MemberRuntime {
 
   @Override
   public void trace(String step, String name, @Nullable NodeId peer, @Nullable Object detail) {
+    ActivityTap tap = process.hardware().tap();
+    if (tap != null && detail instanceof byte[] payload && process.alive()) {
+      tap.message(step, name, peer, payload);
+    }
     if (environment.observer().wantsViews() && process.alive()) {
       new ServiceTrace(environment, process.host()).add(step, name, peer, detail);
     }

@@ -38,6 +38,9 @@ public final class Disk extends FileSystem {
 
     /** May crash the host, and then throws. */
     void beforeSync() throws IOException;
+
+    /** Called after each write to a file. */
+    default void afterWrite(int bytes) {}
   }
 
   private static final long CAPACITY_BYTES = 1L << 30;

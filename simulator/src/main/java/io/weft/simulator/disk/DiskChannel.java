@@ -70,6 +70,7 @@ final class DiskChannel extends FileChannel {
     int count = file().write(data, start);
     source.position(source.position() + count);
     inode.write(start, data.flip());
+    disk.owner.afterWrite(count);
     if (syncsEachWrite) {
       force(true);
     }

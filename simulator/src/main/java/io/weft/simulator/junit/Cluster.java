@@ -176,6 +176,7 @@ public abstract class Cluster {
     stepper.checkControl();
     run.faults().heal();
     run.randomFaults().cancel();
+    run.swarmFaults().cancel();
   }
 
   /**
@@ -266,7 +267,7 @@ public abstract class Cluster {
     return duration.toNanos();
   }
 
-  private static long millis(Duration duration) {
+  static long millis(Duration duration) {
     if (nanos(duration) == 0 || !duration.equals(Duration.ofMillis(duration.toMillis()))) {
       throw new IllegalArgumentException(
           "a fault's time must be a positive, whole number of milliseconds, not " + duration);

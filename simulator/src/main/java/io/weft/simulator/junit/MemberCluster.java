@@ -7,6 +7,9 @@ import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.script.FaultInjector;
 import io.weft.simulator.script.MemberTestbed;
 import io.weft.simulator.script.ScriptRun;
+import io.weft.simulator.script.SwarmFaults;
+import java.time.Duration;
+import java.util.stream.Stream;
 
 /** Simulated hosts for applications that embed {@link Membership}. They are idle until deployed. */
 public final class MemberCluster extends Cluster {
@@ -23,11 +26,13 @@ public final class MemberCluster extends Cluster {
 
   private final MemberTestbed testbed;
   private final FaultInjector faults;
+  private final SwarmFaults swarm;
 
   MemberCluster(ScriptRun<MemberTestbed> run) {
     super(run);
     testbed = run.testbed();
     faults = run.faults();
+    swarm = run.swarmFaults();
   }
 
   /**
@@ -70,6 +75,26 @@ public final class MemberCluster extends Cluster {
   /** Ends these hosts' disk faults. {@link #heal} does too, but a restart does not. */
   public void repairDisk(int... hosts) {
     targets(hosts).forEach(faults::repairDisk);
+  }
+
+  /**
+   * Schedules faults that aim at a protocol's rare moments, and returns at once. All end within the
+   * duration, or at {@link #heal}. If the script ends first, the run continues until then.
+   *
+   * <p>Each seed uses two to five of the kinds. Every few seconds, one fault provokes the service,
+   * and up to three more wait for its reaction: a kind of message or disk write that has not
+   * occurred for a while. They then hit its host, that host's peer or a group, mostly within 2 ms.
+   * Messages are told apart by name, so give each type its own.
+   *
+   * <p>The plan depends only on the seed, the number of hosts and the arguments of these calls. The
+   * service's traffic decides exactly when and where each fault occurs.
+   *
+   * @param kinds none for all; see also {@link SwarmFault#allExcept}
+   */
+  public void swarmFaults(Duration duration, SwarmFault... kinds) {
+    testbed.stepper().checkControl();
+    Stream<SwarmFault> chosen = Stream.of(kinds.length == 0 ? SwarmFault.values() : kinds);
+    swarm.schedule(millis(duration), chosen.map(kind -> kind.action).distinct().sorted().toList());
   }
 
   /** Returns an empty history of operations on keys that each start with this value. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Injects and lifts a run's faults, and remembers when each was active. Each method that injects a
@@ -32,6 +33,9 @@ public final class FaultInjector {
   /** The crash that awaits each host's next sync. A newer one replaces it. */
   private final Map<Integer, Runnable> armed = new TreeMap<>();
 
+  /** Describes the activity that triggered the faults that are being injected. */
+  private String trigger = "";
+
   private final class Span {
     final String kind;
     final List<Integer> hosts;
@@ -43,7 +47,7 @@ public final class FaultInjector {
     Span(String kind, List<Integer> hosts, String text, Runnable undo) {
       this.kind = kind;
       this.hosts = hosts;
-      this.text = text;
+      this.text = text + trigger;
       this.undo = undo;
     }
 
@@ -107,6 +111,16 @@ public final class FaultInjector {
 
   private long nowMillis() {
     return testbed.stepper().nowNanos() / NANOS_PER_MILLI;
+  }
+
+  /** Appends the cause to the description of each fault that the injection begins. */
+  <T> T triggeredBy(String cause, Supplier<T> injection) {
+    trigger = cause;
+    try {
+      return injection.get();
+    } finally {
+      trigger = "";
+    }
   }
 
   /** Injects a network or clock fault. */

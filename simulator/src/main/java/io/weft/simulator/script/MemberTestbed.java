@@ -2,6 +2,8 @@ package io.weft.simulator.script;
 
 import io.weft.gossip.Member;
 import io.weft.gossip.embed.Membership;
+import io.weft.simulator.application.Activity;
+import io.weft.simulator.application.ActivityTap;
 import io.weft.simulator.application.FabricTransport;
 import io.weft.simulator.application.Stepper;
 import io.weft.simulator.application.VirtualHardware;
@@ -121,6 +123,13 @@ public final class MemberTestbed implements Testbed {
   @Override
   public void failDisk(int host, DiskFault fault, boolean on) {
     hardware(host).diskHealth().set(fault, on);
+  }
+
+  @Override
+  public void watch(Consumer<Activity> listener) {
+    for (ScenarioHost host : environment.scenario().hosts()) {
+      hardware(host.number()).watch(new ActivityTap(environment, host.number(), listener));
+    }
   }
 
   @Override

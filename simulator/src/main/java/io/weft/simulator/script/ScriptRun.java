@@ -10,7 +10,6 @@ import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.ServiceStep;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.fleet.run.Stopwatch;
-import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.world.World;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class ScriptRun<T extends Testbed> {
   record Outcome(
       RunResult result,
       Optional<Failure> failure,
-      List<FaultSpec> plan,
+      FaultPlan plan,
       Journal journal,
       ThreadGuard threads) {}
 
@@ -42,13 +41,15 @@ public final class ScriptRun<T extends Testbed> {
   private final Environment environment;
   private final FaultInjector faults;
   private final RandomFaults randomFaults;
+  private final SwarmFaults swarmFaults;
   private long nextViewNanos;
 
-  ScriptRun(T testbed, @Nullable List<FaultSpec> plan) {
+  ScriptRun(T testbed, @Nullable FaultPlan plan) {
     this.testbed = testbed;
     this.environment = testbed.environment();
     this.faults = new FaultInjector(testbed);
-    this.randomFaults = new RandomFaults(testbed, faults, plan);
+    this.randomFaults = new RandomFaults(testbed, faults, plan == null ? null : plan.timed());
+    this.swarmFaults = new SwarmFaults(testbed, faults, plan == null ? null : plan.triggers());
   }
 
   public T testbed() {
@@ -61,6 +62,10 @@ public final class ScriptRun<T extends Testbed> {
 
   public RandomFaults randomFaults() {
     return randomFaults;
+  }
+
+  public SwarmFaults swarmFaults() {
+    return swarmFaults;
   }
 
   /** The state of each member that a host knows, by host number. */
@@ -96,7 +101,11 @@ public final class ScriptRun<T extends Testbed> {
             faults.finish(),
             List.of());
     return new Outcome(
-        result, stepper.failure(), randomFaults.plan(), stepper.journal(), stepper.threads());
+        result,
+        stepper.failure(),
+        new FaultPlan(randomFaults.plan(), swarmFaults.plan()),
+        stepper.journal(),
+        stepper.threads());
   }
 
   private void runToEnd(Body<T> body) {
@@ -106,7 +115,8 @@ public final class ScriptRun<T extends Testbed> {
       body.run(this);
       world.runUntil(world.nowNanos()); // the last step may have scheduled tasks
       // Otherwise a script that ends early would pass without its faults.
-      stepper.advanceUntil(() -> false, randomFaults.endNanos() - world.nowNanos());
+      long endNanos = Math.max(randomFaults.endNanos(), swarmFaults.endNanos());
+      stepper.advanceUntil(() -> false, endNanos - world.nowNanos());
     } catch (Exception | Error e) {
       stepper.fail(e);
     }

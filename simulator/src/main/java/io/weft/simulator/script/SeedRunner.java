@@ -3,17 +3,14 @@ package io.weft.simulator.script;
 import io.weft.simulator.application.Failure;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
-import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.history.ClientHistory.Anomaly;
 import io.weft.simulator.report.HtmlReport;
 import io.weft.simulator.report.Recording;
 import io.weft.simulator.scenario.Expect;
-import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.NetworkSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.script.ScriptRun.Outcome;
-import io.weft.simulator.shrink.Shrinker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,9 +33,6 @@ public final class SeedRunner<T extends Testbed> {
 
   /** A script sets its own duration; this only bounds the scenario that describes its hosts. */
   public static final Duration MAX_DURATION = Duration.ofDays(365);
-
-  /** A count instead of a time limit, so that a seed always shrinks to the same faults. */
-  private static final int MAX_SHRINK_RUNS = 200;
 
   private static final long CONVERGENCE_MILLIS = 60_000;
 
@@ -92,10 +86,7 @@ public final class SeedRunner<T extends Testbed> {
   }
 
   private Outcome execute(
-      Scenario scenario,
-      @Nullable List<FaultSpec> plan,
-      RunObserver observer,
-      HangWatchdog watchdog) {
+      Scenario scenario, @Nullable FaultPlan plan, RunObserver observer, HangWatchdog watchdog) {
     try (T testbed = testbeds.apply(scenario, observer)) {
       watchdog.watch(testbed.environment().world()::nowNanos, testbed.stepper()::stack);
       Outcome outcome = new ScriptRun<>(testbed, plan).execute(body);
@@ -153,24 +144,13 @@ public final class SeedRunner<T extends Testbed> {
       Scenario scenario, Outcome original, Path reports, HangWatchdog watchdog) {
     Failure failure = original.failure().orElseThrow();
     watchdog.note("The seed is being shrunk and reported, because it failed " + failure.describe());
-    Outcome[] smallest = {original};
-    List<FaultSpec> plan =
-        Shrinker.shrinkFaults(
-            scenario.withFaults(original.plan()),
-            failure.violation(),
-            candidate -> {
-              Outcome outcome = execute(scenario, candidate.faults(), RunObserver.NONE, watchdog);
-              Optional<Violation> seen = outcome.failure().map(Failure::violation);
-              if (seen.isPresent()
-                  && seen.get().invariant().equals(failure.violation().invariant())) {
-                smallest[0] = outcome;
-              }
-              return seen;
-            },
-            MAX_SHRINK_RUNS);
+    Outcome smallest =
+        new PlanShrinker(original, less -> execute(scenario, less, RunObserver.NONE, watchdog))
+            .shrink(scenario);
+    FaultPlan plan = smallest.plan();
     Recording recording = new Recording(scenario.hosts().size());
     Outcome shrunk = execute(scenario, plan, recording, watchdog);
-    checkReplay(smallest[0], shrunk);
+    checkReplay(smallest, shrunk);
     Optional<Anomaly> anomaly = recording.anomaly(shrunk.result());
     if (recording.truncated()) { // only now is it known which part of a long run to keep
       recording = new Recording(scenario.hosts().size());

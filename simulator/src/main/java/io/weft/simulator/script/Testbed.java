@@ -1,12 +1,14 @@
 package io.weft.simulator.script;
 
 import io.weft.gossip.Member;
+import io.weft.simulator.application.Activity;
 import io.weft.simulator.application.Stepper;
 import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.fleet.model.HostClock;
 import io.weft.simulator.scenario.FaultSpec;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The hosts that a script controls: application processes, or Weft's agents. */
@@ -59,6 +61,9 @@ public interface Testbed extends AutoCloseable {
 
   /** A host's member list; empty if it has none. Reading it does not affect the run. */
   List<Member> members(int host);
+
+  /** Reports the applications' messages and disk writes from now on, to this listener alone. */
+  default void watch(Consumer<Activity> listener) {}
 
   /** Called before a fault takes effect. */
   default void injecting(FaultSpec fault) {}

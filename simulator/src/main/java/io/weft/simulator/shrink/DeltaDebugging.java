@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Zeller and Hildebrandt's ddmin (Simplifying and Isolating Failure-Inducing Input, 2002). */
-final class DeltaDebugging {
+public final class DeltaDebugging {
   private DeltaDebugging() {}
 
   /**
@@ -14,7 +14,7 @@ final class DeltaDebugging {
    * @param items a failing list
    * @param fails tests an ordered sublist; may return false to give up
    */
-  static <T> List<T> minimal(List<T> items, Predicate<List<T>> fails) {
+  public static <T> List<T> minimal(List<T> items, Predicate<List<T>> fails) {
     if (items.isEmpty() || fails.test(List.of())) {
       return List.of();
     }

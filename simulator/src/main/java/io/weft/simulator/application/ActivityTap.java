@@ -1,0 +1,38 @@
+package io.weft.simulator.application;
+
+import io.weft.security.identity.NodeId;
+import io.weft.simulator.fleet.model.Environment;
+import io.weft.simulator.scenario.ScenarioHost;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reports one host's messages and disk writes as they happen. */
+public final class ActivityTap {
+  private final int host;
+  private final Consumer<Activity> listener;
+  private final Map<NodeId, Integer> numbers = new HashMap<>();
+
+  public ActivityTap(Environment environment, int host, Consumer<Activity> listener) {
+    this.host = host;
+    this.listener = listener;
+    for (ScenarioHost other : environment.scenario().hosts()) {
+      numbers.put(FabricTransport.identityOf(environment, other.number()), other.number());
+    }
+  }
+
+  void message(String step, String name, @Nullable NodeId peer, byte[] payload) {
+    if (payload.length == 0 && step.startsWith("response")) {
+      return; // only acknowledges a request, and is no phase of the protocol
+    }
+    listener.accept(
+        new Activity(host, peer == null ? 0 : numbers.getOrDefault(peer, 0), step, name));
+  }
+
+  /** A write has no name, so its size stands for the type of record. */
+  void written(int bytes) {
+    long bound = 2L * Integer.highestOneBit(Math.max(1, bytes));
+    listener.accept(new Activity(host, 0, "disk write", "under " + bound + " bytes"));
+  }
+}
