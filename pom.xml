@@ -378,7 +378,7 @@
                 <include>bench/**/*.java</include>
                 <include>packaging/**/*.java</include>
                 <include>testing/java/**/*.java</include>
-                <include>examples/library/src/**/*.java</include>
+                <include>examples/*/src/**/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>
