@@ -127,7 +127,7 @@ public final class FaultInjector {
   public Runnable inject(FaultSpec fault) {
     Span span = begin(fault, () -> apply(fault, false));
     if (fault instanceof FaultSpec.Partition partition && partition.oneWay()) {
-      span.text += ", one way";
+      span.text = FaultText.brief(fault) + ", one way" + trigger;
     }
     testbed.injecting(fault);
     apply(fault, true);
