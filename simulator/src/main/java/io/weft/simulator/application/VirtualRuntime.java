@@ -138,8 +138,8 @@ public final class VirtualRuntime implements MemberRuntime {
   }
 
   /**
-   * Waits in virtual time; only {@code leave()} calls this. A task cannot wait, so leaving from a
-   * task announces the departure just once.
+   * Waits in virtual time; only {@code leave()} calls this. Only the script and a host's threads
+   * can wait, so leaving from a plain task announces the departure just once.
    */
   @Override
   public void await(CompletableFuture<?> future, long timeoutMillis) {

@@ -129,6 +129,37 @@ class BlockingCodeTest {
   }
 
   @Test
+  void leavingOnAThreadWaitsForABlockedHandler() {
+    run(
+        3,
+        cluster -> {
+          List<String> log = new ArrayList<>();
+          var nodes =
+              cluster.deploy(
+                  host -> {
+                    Membership m = host.membership().start();
+                    m.handle(
+                        "slow",
+                        _ -> {
+                          fork(
+                              () -> {
+                                m.leave();
+                                log.add("left");
+                              });
+                          unchecked(() -> Thread.sleep(2_000)).run();
+                          log.add("handled");
+                          return completedFuture(EMPTY);
+                        });
+                    return m;
+                  });
+          cluster.advance(ofSeconds(3));
+          nodes.on(1).request(nodes.on(2).self().id(), "slow", EMPTY, ofSeconds(5)).join();
+          cluster.await("host 2 has left", ofSeconds(9), () -> log.size() == 2);
+          assertThat(log).containsExactly("handled", "left");
+        });
+  }
+
+  @Test
   void everyKindOfTimedWaitTakesVirtualTime() {
     run(
         1,
