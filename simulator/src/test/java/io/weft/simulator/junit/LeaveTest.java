@@ -118,6 +118,19 @@ class LeaveTest {
   }
 
   @Test
+  void blockedHandlerRespondsBeforeAnotherHandlerLeaves() {
+    run(
+        cluster -> {
+          leaver.handle("block", r -> completedFuture(later(leaverHost, r.payload()).join()));
+          var blocked = client.request(leaverId, "block", SMALL, TIMEOUT);
+          cluster.await("the handler runs", TIMEOUT, () -> seen.size() == 1);
+          assertThat(client.request(leaverId, "stop", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
+          assertThat(blocked.join()).isEqualTo(SMALL);
+          awaitLeft(cluster);
+        });
+  }
+
+  @Test
   void idleMemberDoesNotWait() {
     run(cluster -> assertThat(leave(cluster)).isLessThan(ofSeconds(2)));
   }
