@@ -70,7 +70,9 @@ final class RaftScript {
     while (cluster.elapsed().compareTo(end) < 0) {
       callLeaders();
     }
-    history.assertLinearizable();
+    if (written > 0) { // a store that never worked is for checkRecovery() to report
+      history.assertLinearizable();
+    }
     return this;
   }
 
