@@ -37,10 +37,10 @@ final class ThreadLoop implements MemberRuntime.Loop {
   private final Runnable timer;
   private final Runnable help = this::help;
 
-  /** Held while tasks run. Guards {@link #dueNanos}. */
+  /** Held while tasks run. Guards writes of {@link #dueNanos}. */
   private final Lock running = new ReentrantLock();
 
-  private long dueNanos = Long.MAX_VALUE;
+  private volatile long dueNanos = Long.MAX_VALUE;
   private volatile long wakeNanos = Long.MAX_VALUE;
   private volatile @Nullable Thread thread;
   private volatile boolean closed;
@@ -117,7 +117,8 @@ final class ThreadLoop implements MemberRuntime.Loop {
       }
       boolean unused = Thread.interrupted(); // only close() stops a member
       if (queue.isEmpty() && !closed) {
-        LockSupport.parkNanos(wakeNanos - System.nanoTime());
+        // The queue's lock may have consumed the wake-up for a helper's earlier deadline.
+        LockSupport.parkNanos(Math.min(wakeNanos, dueNanos) - System.nanoTime());
       }
     }
   }
