@@ -90,7 +90,9 @@ final class DirectRequests {
                 runtime.spawn(
                     "weft-response",
                     () -> {
-                      trace("response", "request failed", name, to, outcome);
+                      if (!oneWay || !(outcome instanceof Response)) {
+                        trace("response", "request failed", name, to, outcome);
+                      }
                       complete(result, name, outcome, value);
                     }));
     return result;
@@ -163,7 +165,9 @@ final class DirectRequests {
                 stage.whenComplete(
                     (payload, error) -> {
                       Outcome outcome = outcome(inbound.oneWay() ? new byte[0] : payload, error);
-                      trace("response sent", "handler failed", name, request.from(), outcome);
+                      if (!inbound.oneWay() || outcome instanceof Failure) {
+                        trace("response sent", "handler failed", name, request.from(), outcome);
+                      }
                       loop.putForLink(
                           batched((core, now) -> core.requests().respond(inbound, outcome)));
                     });

@@ -203,6 +203,30 @@ class ServiceReportTest {
   }
 
   @Test
+  void aOneWayMessageIsDecodedAndHasNoResponse(@TempDir Path reports) {
+    List<String> decoded = new ArrayList<>();
+    Simulation.Script<MemberCluster> script =
+        cluster -> {
+          cluster.decodePayloads(
+              (kind, name, data) -> decoded.add(kind + " " + name + " " + data.length));
+          var nodes = cluster.deploy(host -> host.membership().start());
+          nodes
+              .on(2)
+              .handle("evict", request -> CompletableFuture.completedFuture(request.payload()));
+          cluster.advance(Duration.ofSeconds(5));
+          nodes
+              .on(1)
+              .send(nodes.on(2).self().id(), "evict", new byte[3], Duration.ofSeconds(1))
+              .join();
+          cluster.advance(Duration.ofSeconds(1));
+          throw new IllegalStateException("report");
+        };
+    assertThat(catchThrowable(() -> Simulation.members(2).reports(reports).run(script)))
+        .hasMessageContaining("report");
+    assertThat(decoded).containsExactly("request evict 3", "request evict 3");
+  }
+
+  @Test
   void aPassingSeedDecodesNothing() {
     List<String> decoded = new ArrayList<>();
     Simulation.members(3)
