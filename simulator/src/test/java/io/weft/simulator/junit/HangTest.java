@@ -3,6 +3,7 @@ package io.weft.simulator.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.gossip.embed.Membership;
 import io.weft.testing.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +47,7 @@ class HangTest {
                   switch (args[0]) {
                     case "until input" -> awaitInput();
                     case "on a pipe" -> readPipe();
+                    case "in a handler" -> cluster.deploy(Hanging::callHandler);
                     default ->
                         cluster.deploy(
                             host ->
@@ -54,6 +57,18 @@ class HangTest {
                 }
                 cluster.advance(Duration.ofSeconds(1));
               });
+    }
+
+    private static CompletableFuture<byte[]> callHandler(Host host) throws IOException {
+      Membership member = host.membership().start();
+      member.handle(
+          "spin",
+          _ -> {
+            new CompletableFuture<>().completeOnTimeout(1, 1, TimeUnit.MILLISECONDS).join();
+            hang("forever");
+            return new CompletableFuture<>();
+          });
+      return member.request(member.self().id(), "spin", new byte[0], Duration.ofSeconds(1));
     }
 
     /** As JUnit's timeout does. */
@@ -135,6 +150,14 @@ class HangTest {
     awaitLine(child, SEED + "was interrupted, and is still running");
     child.toHandle().destroy();
     awaitLine(child, SEED + "was running when the JVM exited");
+  }
+
+  @Test
+  void aSpinningHandlerShowsTheStackOfItsVirtualThread() throws IOException {
+    Process child = start("in a handler");
+    interrupt(child);
+    awaitLine(child, SEED);
+    awaitLine(child, "HangTest$Hanging.hang(HangTest.java:");
   }
 
   @Test
