@@ -17,8 +17,12 @@ enum JdkCall {
   FORK_JOIN_EXECUTE("util.concurrent.ForkJoinPool execute"),
   FORK_JOIN_SUBMIT("util.concurrent.ForkJoinPool poolSubmit|externalSubmit factory"),
   SCHEDULE(
-      "util.concurrent.ScheduledThreadPoolExecutor schedule(AtFixedRate|WithFixedDelay)?",
-      "util.concurrent.ForkJoinPool schedule(AtFixedRate|WithFixedDelay)?"),
+      "util.concurrent.ScheduledThreadPoolExecutor schedule(WithFixedDelay)?",
+      "util.concurrent.ForkJoinPool schedule(WithFixedDelay)?"),
+  SCHEDULE_AT_FIXED_RATE(
+      "util.concurrent.ScheduledThreadPoolExecutor scheduleAtFixedRate",
+      "util.concurrent.ForkJoinPool scheduleAtFixedRate"),
+  AWAIT_TERMINATION("util.concurrent.ThreadPoolExecutor awaitTermination|isTerminated"),
   SHUTDOWN(
       "util.concurrent.ScheduledThreadPoolExecutor shutdown",
       "util.concurrent.ForkJoinPool shutdown|close"),
@@ -38,6 +42,7 @@ enum JdkCall {
   /** Also the default seed of each of the {@link #GENERATORS}. */
   RANDOM_LONG("util.concurrent.ThreadLocalRandom nextSeed"),
   SECURE_BYTES("security.SecureRandom nextBytes\\(\\[B\\)V algorithm"),
+  SECURE_SEED("security.SecureRandom generateSeed"),
   POLL(
       "util.concurrent.CompletableFuture isDone|getNow",
       "util.concurrent.FutureTask isDone",

@@ -109,6 +109,11 @@ final class VirtualHostThread implements Executor {
     return process.hardware().nanoTime() + skewNanos;
   }
 
+  /** The clock of {@code parkUntil} and {@code awaitUntil}. */
+  long currentTimeMillis() {
+    return process.hardware().now().plusNanos(skewNanos).toEpochMilli();
+  }
+
   /** Notes that the thread's next waits may be for a real thread, which needs real time. */
   void expectRealWork() {
     realWorkNanos = REAL_WORK_NANOS;

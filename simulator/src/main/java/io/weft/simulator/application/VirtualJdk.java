@@ -67,7 +67,8 @@ final class VirtualJdk {
           RANDOM_BYTES,
           RANDOM_DOUBLE,
           RANDOM_LONG,
-          SECURE_BYTES ->
+          SECURE_BYTES,
+          SECURE_SEED ->
           sources.generate(call, values);
       case POLL -> {
         stepper.countPoll();
@@ -92,7 +93,14 @@ final class VirtualJdk {
               && pools.execute(values[0], task);
       case FORK_JOIN_SUBMIT ->
           process == null ? useRealThread(values[0], POOL) : pools.submit(values);
-      case SCHEDULE -> process != null && pools.schedule(process, values);
+      case SCHEDULE, SCHEDULE_AT_FIXED_RATE ->
+          process != null && pools.schedule(process, values, call != JdkCall.SCHEDULE);
+      case AWAIT_TERMINATION -> {
+        long timeoutNanos = values.length > 1 ? nanos(values, 1) : 0;
+        Object pool = values[0];
+        values[0] = false;
+        yield stepper.onHostThread() && !pools.awaitTermination(pool, timeoutNanos);
+      }
       case SHUTDOWN, SHUTDOWN_NOW -> {
         pools.shutDown(values[0], call == JdkCall.SHUTDOWN_NOW);
         yield false;

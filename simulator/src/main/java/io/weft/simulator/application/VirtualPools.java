@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,7 @@ final class VirtualPools {
   }
 
   /** Handles a call of one of {@code ScheduledExecutorService}'s four methods. */
-  boolean schedule(VirtualProcess process, Object[] values) {
+  boolean schedule(VirtualProcess process, Object[] values, boolean fixedRate) {
     ExecutorService pool = (ExecutorService) values[0];
     if (pool.isShutdown() || values[1] == null) {
       return false; // the JDK throws
@@ -105,7 +106,11 @@ final class VirtualPools {
     TimeUnit unit = (TimeUnit) values[values.length - 1];
     long delay = (long) values[2];
     if (values[3] instanceof Long period) {
-      values[0] = scheduler.scheduleAtFixedRate((Runnable) values[1], delay, period, unit);
+      Runnable task = (Runnable) values[1];
+      values[0] =
+          fixedRate
+              ? scheduler.scheduleAtFixedRate(task, delay, period, unit)
+              : scheduler.scheduleWithFixedDelay(task, delay, period, unit);
       return true;
     }
     // As a callable, its exception goes to the future, as it would in the real pool.
@@ -160,8 +165,23 @@ final class VirtualPools {
         each.scheduler().shutdownNow();
       } else {
         each.scheduler().shutdown();
+        if (pool instanceof ScheduledThreadPoolExecutor real
+            && !real.getExecuteExistingDelayedTasksAfterShutdownPolicy()) {
+          each.scheduler().cancelDelayed();
+        }
       }
     }
+  }
+
+  /** Waits for the tasks that the real pool does not know of; false after the timeout. */
+  @SuppressWarnings("ReferenceEquality") // the same pool
+  boolean awaitTermination(Object pool, long timeoutNanos) {
+    return stepper.block(
+        () ->
+            substitutes.stream()
+                .filter(each -> each.pool() == pool && each.process().alive())
+                .allMatch(each -> each.scheduler().isTerminated()),
+        timeoutNanos);
   }
 
   /**

@@ -4,8 +4,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A single-threaded executor in virtual time, with the JDK's default shutdown policy. Tasks take no
- * time, so a fixed rate equals a fixed delay.
+ * time, so a fixed rate equals a fixed delay, unless it replaces a {@link RealPool}.
  */
 public final class VirtualScheduler extends AbstractExecutorService
     implements ScheduledExecutorService {
@@ -33,6 +35,9 @@ public final class VirtualScheduler extends AbstractExecutorService
 
   /** The running task, and those that became due while it waited for a lock. */
   private final Deque<Task<?>> due = new ArrayDeque<>();
+
+  /** The tasks of a {@link RealPool} that have started, with their threads. */
+  private final Map<Task<?>, Thread> running = new LinkedHashMap<>();
 
   private final @Nullable RealPool replaces;
   private boolean shutdown;
@@ -52,6 +57,8 @@ public final class VirtualScheduler extends AbstractExecutorService
     private final boolean hasResult;
 
     private long dueNanos;
+    private boolean fixedRate;
+    private boolean interrupted;
 
     Task(Callable<V> body, long periodNanos, boolean hasResult) {
       super(body);
@@ -69,19 +76,36 @@ public final class VirtualScheduler extends AbstractExecutorService
       if (!queued.remove(this)) {
         return;
       }
+      if (replaces != null && stepper.onHostThread()) {
+        running.put(this, Thread.currentThread());
+      }
       if (periodNanos == 0) {
         run();
       } else if (runAndReset() && !shutdown) {
-        enqueue(periodNanos);
+        long nextNanos = dueNanos + Math.min(periodNanos, Long.MAX_VALUE / 2);
+        enqueue(fixedRate ? Math.max(0, nextNanos - process.hardware().nanoTime()) : periodNanos);
+        dueNanos = fixedRate ? nextNanos : dueNanos;
       } else {
         cancel(false);
+      }
+      if (running.remove(this) != null) {
+        var _ = Thread.interrupted(); // as in a pool, the next task does not inherit it
+      }
+    }
+
+    /** Spares a task that has no thread of its own, since that would hit the test's thread. */
+    private void interrupt() {
+      Thread thread = running.get(this);
+      if (thread != null) {
+        interrupted = true;
+        thread.interrupt();
       }
     }
 
     @Override
     protected void setException(Throwable error) {
       super.setException(error);
-      if (!hasResult || error instanceof Error) {
+      if ((!hasResult && !interrupted) || error instanceof Error) {
         stepper.fail(error);
       }
     }
@@ -90,7 +114,11 @@ public final class VirtualScheduler extends AbstractExecutorService
     public boolean cancel(boolean interrupt) {
       stepper.threads().check();
       queued.remove(this);
-      return super.cancel(false); // an interrupt would hit the test's thread
+      boolean cancelled = super.cancel(false);
+      if (cancelled && interrupt) {
+        interrupt();
+      }
+      return cancelled;
     }
 
     @Override
@@ -196,6 +224,12 @@ public final class VirtualScheduler extends AbstractExecutorService
   @Override
   public ScheduledFuture<?> scheduleAtFixedRate(
       Runnable body, long initialDelay, long period, TimeUnit unit) {
+    Task<?> task = repeat(body, initialDelay, period, unit);
+    task.fixedRate = replaces != null;
+    return task;
+  }
+
+  private Task<?> repeat(Runnable body, long initialDelay, long period, TimeUnit unit) {
     if (period <= 0) {
       throw new IllegalArgumentException("the period must be positive, not " + period);
     }
@@ -207,7 +241,7 @@ public final class VirtualScheduler extends AbstractExecutorService
   @Override
   public ScheduledFuture<?> scheduleWithFixedDelay(
       Runnable body, long initialDelay, long delay, TimeUnit unit) {
-    return scheduleAtFixedRate(body, initialDelay, delay, unit);
+    return repeat(body, initialDelay, delay, unit);
   }
 
   @Override
@@ -234,7 +268,15 @@ public final class VirtualScheduler extends AbstractExecutorService
     List<Runnable> waiting = new ArrayList<>(queued);
     shutdown();
     queued.clear();
+    List.copyOf(running.keySet()).forEach(Task::interrupt);
     return waiting;
+  }
+
+  /** Cancels the tasks that are not due yet. */
+  void cancelDelayed() {
+    List.copyOf(queued).stream()
+        .filter(task -> task.getDelay(TimeUnit.NANOSECONDS) > 0)
+        .forEach(task -> task.cancel(false));
   }
 
   @Override
@@ -244,7 +286,8 @@ public final class VirtualScheduler extends AbstractExecutorService
 
   @Override
   public boolean isTerminated() {
-    return shutdown && ((queued.isEmpty() && due.isEmpty()) || !process.alive());
+    return shutdown
+        && ((queued.isEmpty() && due.isEmpty() && running.isEmpty()) || !process.alive());
   }
 
   @Override

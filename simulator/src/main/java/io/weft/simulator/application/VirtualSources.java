@@ -98,6 +98,11 @@ final class VirtualSources {
       case SECURE_BYTES ->
           // Code that seeds SHA1PRNG relies on its output.
           !"SHA1PRNG".equals(values[2]) && fill((byte[]) values[1], callersStream());
+      case SECURE_SEED -> {
+        byte[] seed = new byte[(int) Math.max(0, (long) values[1])];
+        values[0] = seed;
+        yield seed.length > 0 && fill(seed, callersStream());
+      }
       case RANDOM_DOUBLE -> answer(values, loopsStream(), RandomGenerator::nextDouble);
       default -> answer(values, loopsStream(), RandomGenerator::nextLong);
     };

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Rewrites the JDK so that each {@link VirtualHostThread} controls its waits and deadlines. */
 final class VirtualThreadHooks implements ClassFileTransformer {
-  /** The classes below {@code java} whose timed waits compute a deadline from nanoTime(). */
+  /** The classes below {@code java} whose timed waits compare a deadline with a clock. */
   private static final List<String> TIMED_WAITS =
       List.of(
           "lang.Thread",
@@ -43,10 +43,17 @@ final class VirtualThreadHooks implements ClassFileTransformer {
           "util.concurrent.locks.AbstractQueuedLongSynchronizer$ConditionObject",
           "util.concurrent.locks.AbstractQueuedSynchronizer",
           "util.concurrent.locks.AbstractQueuedSynchronizer$ConditionObject",
+          "util.concurrent.locks.LockSupport",
           "util.concurrent.locks.StampedLock");
 
   private static final ClassDesc FILTER = ClassDesc.of(LongUnaryOperator.class.getName());
-  private static final String FIELD = "filter";
+
+  /** The filter for each of {@code System}'s clocks, by the name of its method. */
+  private static final Map<String, LongUnaryOperator> CLOCKS =
+      Map.of(
+          "nanoTime", VirtualThreadHooks::nanoTime,
+          "currentTimeMillis", VirtualThreadHooks::currentTimeMillis);
+
   private static volatile @Nullable VirtualThreadInternals installed;
 
   /** The run whose script is on this thread. */
@@ -54,7 +61,7 @@ final class VirtualThreadHooks implements ClassFileTransformer {
 
   private final List<Class<?>> types = new ArrayList<>();
 
-  /** A generated class in java.base that holds the filter for nanoTime(). */
+  /** A generated class in java.base that has a field for each of the {@link #CLOCKS}. */
   private final ClassDesc bridge =
       ClassDesc.of("java.lang", "WeftDeadlines" + System.identityHashCode(this));
 
@@ -146,16 +153,26 @@ final class VirtualThreadHooks implements ClassFileTransformer {
     return current == null ? realNanos : current.nanoTime();
   }
 
+  private static long currentTimeMillis(long realMillis) {
+    VirtualHostThread current = of(Thread.currentThread());
+    return current == null ? realMillis : current.currentTimeMillis();
+  }
+
   private void redirectDeadlines() throws ReflectiveOperationException {
     for (String name : TIMED_WAITS) {
       types.add(Class.forName("java." + name, false, null));
     }
     int flags = ClassFile.ACC_PUBLIC | ClassFile.ACC_STATIC | ClassFile.ACC_VOLATILE;
-    LongUnaryOperator filter = VirtualThreadHooks::nanoTime;
-    MethodHandles.privateLookupIn(Thread.class, MethodHandles.lookup())
-        .defineClass(ClassFile.of().build(bridge, type -> type.withField(FIELD, FILTER, flags)))
-        .getField(FIELD)
-        .set(null, filter);
+    byte[] bytes =
+        ClassFile.of()
+            .build(
+                bridge,
+                type -> CLOCKS.keySet().forEach(name -> type.withField(name, FILTER, flags)));
+    Class<?> holder =
+        MethodHandles.privateLookupIn(Thread.class, MethodHandles.lookup()).defineClass(bytes);
+    for (var clock : CLOCKS.entrySet()) {
+      holder.getField(clock.getKey()).set(null, clock.getValue());
+    }
     Instrumentation instrumentation = ByteBuddyAgent.install();
     instrumentation.addTransformer(this, true);
     try {
@@ -182,8 +199,9 @@ final class VirtualThreadHooks implements ClassFileTransformer {
 
   private void filter(CodeBuilder code, CodeElement element) {
     code.with(element);
-    if (element instanceof InvokeInstruction call && call.name().equalsString("nanoTime")) {
-      code.getstatic(bridge, FIELD, FILTER).dup_x2().pop();
+    if (element instanceof InvokeInstruction call
+        && CLOCKS.containsKey(call.name().stringValue())) {
+      code.getstatic(bridge, call.name().stringValue(), FILTER).dup_x2().pop();
       code.invokeinterface(FILTER, "applyAsLong", MethodTypeDesc.of(CD_long, CD_long));
     }
   }

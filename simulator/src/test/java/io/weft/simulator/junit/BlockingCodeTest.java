@@ -18,7 +18,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeoutException;
@@ -39,6 +42,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -171,6 +175,12 @@ class BlockingCodeTest {
               List.of(
                   () -> Thread.sleep(3_600_000),
                   () -> LockSupport.parkNanos(HOURS.toNanos(1)),
+                  () -> LockSupport.parkUntil(System.currentTimeMillis() + 3_600_000),
+                  () -> {
+                    Date deadline = Date.from(Instant.now().plusSeconds(3_600));
+                    locked(
+                        lock, () -> assertThat(lock.newCondition().awaitUntil(deadline)).isFalse());
+                  },
                   () -> new CompletableFuture<>().get(1, HOURS),
                   () -> new CompletableFuture<>().completeOnTimeout(1, 1, HOURS).join(),
                   () -> new FutureTask<>(() -> 1).get(1, HOURS),
@@ -208,6 +218,85 @@ class BlockingCodeTest {
           cluster.advance(ofMinutes(61));
           assertThat(waited).hasSameSizeAs(waits).containsOnly(3_600_000L);
         });
+  }
+
+  private interface PoolUser {
+    void run(ScheduledThreadPoolExecutor pool, Consumer<Object> note) throws Exception;
+  }
+
+  /** Expects each note with its time in seconds, from a pool of one thread and one of two. */
+  private void usesPool(PoolUser user, String... expected) {
+    for (int threads : List.of(1, 2)) {
+      run(
+          1,
+          cluster -> {
+            List<String> notes = new ArrayList<>();
+            Consumer<Object> note = what -> notes.add(what + " " + cluster.elapsed().toSeconds());
+            forkAll(cluster, () -> user.run(new ScheduledThreadPoolExecutor(threads), note));
+            cluster.advance(ofMillis(10_500));
+            assertThat(notes).containsExactly(expected);
+          });
+    }
+  }
+
+  private static Runnable slow(Consumer<Object> note) {
+    return unchecked(
+        () -> {
+          try {
+            Thread.sleep(3_000);
+          } catch (InterruptedException e) {
+            note.accept("interrupted");
+            throw e;
+          }
+          note.accept("done");
+        });
+  }
+
+  @Test
+  void aFixedRateIncludesTheTimeThatATaskBlocks() {
+    usesPool(
+        (pool, note) -> pool.scheduleAtFixedRate(slow(note), 0, 5, SECONDS), "done 3", "done 8");
+    usesPool(
+        (pool, note) -> pool.scheduleAtFixedRate(slow(note), 0, 1, SECONDS),
+        "done 3",
+        "done 6",
+        "done 9");
+    usesPool(
+        (pool, note) -> pool.scheduleWithFixedDelay(slow(note), 0, 1, SECONDS), "done 3", "done 7");
+  }
+
+  @Test
+  void cancellationAndShutdownNowInterruptAPoolsTask() {
+    usesPool(
+        (pool, note) -> {
+          var first = pool.submit(slow(note));
+          Thread.sleep(1_000);
+          first.cancel(true);
+          pool.scheduleWithFixedDelay(slow(note), 0, 1, SECONDS);
+          Thread.sleep(5_000);
+          pool.shutdownNow();
+        },
+        "interrupted 1",
+        "done 4",
+        "interrupted 6");
+  }
+
+  @Test
+  void aPoolTerminatesOnlyAfterItsTasks() {
+    usesPool(
+        (pool, note) -> {
+          pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+          pool.schedule(() -> note.accept("late"), 5, SECONDS);
+          pool.execute(slow(note));
+          Thread.sleep(1_000);
+          pool.shutdown();
+          note.accept(pool.awaitTermination(1, SECONDS));
+          pool.close();
+          note.accept(pool.isTerminated());
+        },
+        "false 2",
+        "done 3",
+        "true 3");
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.failsafe.RetryPolicy;
 import dev.failsafe.Timeout;
 import dev.failsafe.function.CheckedRunnable;
 import io.weft.gossip.QueryFilter;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -163,6 +164,7 @@ class OrdinaryCodeTest {
         new SplittableRandom().nextLong(),
         RandomGenerator.getDefault().nextLong(),
         new SecureRandom().nextLong(),
+        new BigInteger(new SecureRandom().generateSeed(8)),
         shuffled);
   }
 
