@@ -3,7 +3,7 @@ package io.weft.simulator.application;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.fleet.model.Environment;
 import io.weft.simulator.scenario.ScenarioHost;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ActivityTap {
   private final int host;
   private final Consumer<Activity> listener;
-  private final Map<NodeId, Integer> numbers = new HashMap<>();
+  private final Map<NodeId, Integer> numbers = new LinkedHashMap<>();
 
   public ActivityTap(Environment environment, int host, Consumer<Activity> listener) {
     this.host = host;

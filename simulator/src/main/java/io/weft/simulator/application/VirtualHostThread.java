@@ -104,6 +104,15 @@ final class VirtualHostThread implements Executor {
     threads.wake(this);
   }
 
+  void interrupt() {
+    thread.interrupt();
+  }
+
+  /** Only the thread itself may call this. */
+  void clearInterrupt() {
+    var _ = Thread.interrupted();
+  }
+
   /** The clock of this thread's deadlines. */
   long nanoTime() {
     return process.hardware().nanoTime() + skewNanos;

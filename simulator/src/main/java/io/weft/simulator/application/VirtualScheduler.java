@@ -37,7 +37,7 @@ public final class VirtualScheduler extends AbstractExecutorService
   private final Deque<Task<?>> due = new ArrayDeque<>();
 
   /** The tasks of a {@link RealPool} that have started, with their threads. */
-  private final Map<Task<?>, Thread> running = new LinkedHashMap<>();
+  private final Map<Task<?>, VirtualHostThread> running = new LinkedHashMap<>();
 
   private final @Nullable RealPool replaces;
   private boolean shutdown;
@@ -76,8 +76,9 @@ public final class VirtualScheduler extends AbstractExecutorService
       if (!queued.remove(this)) {
         return;
       }
-      if (replaces != null && stepper.onHostThread()) {
-        running.put(this, Thread.currentThread());
+      VirtualHostThread thread = replaces == null ? null : stepper.hostThreads().running();
+      if (thread != null) {
+        running.put(this, thread);
       }
       if (periodNanos == 0) {
         run();
@@ -88,14 +89,15 @@ public final class VirtualScheduler extends AbstractExecutorService
       } else {
         cancel(false);
       }
-      if (running.remove(this) != null) {
-        var _ = Thread.interrupted(); // as in a pool, the next task does not inherit it
+      if (thread != null) {
+        running.remove(this);
+        thread.clearInterrupt(); // as in a pool, the next task does not inherit it
       }
     }
 
     /** Spares a task that has no thread of its own, since that would hit the test's thread. */
     private void interrupt() {
-      Thread thread = running.get(this);
+      VirtualHostThread thread = running.get(this);
       if (thread != null) {
         interrupted = true;
         thread.interrupt();

@@ -6,7 +6,7 @@ import io.weft.simulator.script.Trigger.Action;
 import io.weft.simulator.script.Trigger.Cue;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -25,7 +25,7 @@ public final class SwarmFaults {
   private final RandomGenerator random;
   private final boolean generates;
   private final List<Trigger> plan;
-  private final Map<Phase, Long> lastSeenNanos = new HashMap<>();
+  private final Map<Phase, Long> lastSeenNanos = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private final List<Window> windows = new ArrayList<>();
   private long plannedMillis;
