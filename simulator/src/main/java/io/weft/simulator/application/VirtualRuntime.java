@@ -34,6 +34,9 @@ public final class VirtualRuntime implements MemberRuntime {
   private @Nullable FabricTransport transport;
   private @Nullable Membership membership;
 
+  /** Whether {@code leave()} has returned early, because a plain task cannot wait for the drain. */
+  private boolean leftInTask;
+
   public VirtualRuntime(VirtualProcess process) {
     this.process = process;
     this.environment = process.environment();
@@ -111,6 +114,14 @@ public final class VirtualRuntime implements MemberRuntime {
   @Override
   public Binding bind(String name, ClusterSecret secret, PeerAddress address) {
     process.checkAlive();
+    if (leftInTask && membership().isPresent()) { // in production, leave() has freed the port
+      stepper
+          .warnings()
+          .add(
+              "a task cannot wait for leave(), so this start cuts the drain short: leave on a virtual thread");
+      membership().orElseThrow().close();
+    }
+    leftInTask = false;
     if (membership().isPresent()) {
       throw new IllegalStateException(
           "host " + process.host() + " already has a membership: close it first");
@@ -139,12 +150,14 @@ public final class VirtualRuntime implements MemberRuntime {
 
   /**
    * Waits in virtual time; only {@code leave()} calls this. Only the script and a host's threads
-   * can wait, so leaving from a plain task announces the departure just once.
+   * can wait, so a member that leaves from a plain task drains in the background.
    */
   @Override
   public void await(CompletableFuture<?> future, long timeoutMillis) {
     if (!stepper.inCallback() || stepper.onHostThread()) {
       stepper.block(future::isDone, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+    } else {
+      leftInTask = true;
     }
   }
 

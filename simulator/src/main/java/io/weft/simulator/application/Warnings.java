@@ -29,6 +29,9 @@ public final class Warnings {
 
   /** Warns at the caller's line, or throws in a strict run. */
   void add(String message) {
+    if (stepper.hostThreads().unwinding()) {
+      return; // the run is over, and its threads no longer have a host
+    }
     if (strict) {
       throw stepper.abort(message);
     }

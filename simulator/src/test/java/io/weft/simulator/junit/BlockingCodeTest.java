@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.weft.gossip.QueryFilter;
 import io.weft.gossip.embed.Membership;
@@ -18,6 +19,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -569,6 +571,30 @@ class BlockingCodeTest {
       Thread.sleep(10);
     }
     assertThat(states).allMatch(state -> state.get() == null);
+  }
+
+  @Test
+  void aThreadThatUnwindsAfterTheRunCausesNoWarning() {
+    List<Throwable> errors = new ArrayList<>();
+    Simulation.members(1)
+        .strict() // a warning is then an error at the call
+        .reports(reports)
+        .run(
+            cluster -> {
+              Object monitor = new Object();
+              Code timed =
+                  () -> {
+                    long start = System.nanoTime();
+                    try {
+                      synced(monitor, monitor::wait);
+                    } finally {
+                      errors.add(catchThrowable(() -> Duration.ofNanos(System.nanoTime() - start)));
+                    }
+                  };
+              forkAll(cluster, timed);
+              cluster.advance(ofSeconds(1));
+            });
+    assertThat(errors).containsOnlyNulls();
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -127,6 +128,24 @@ class LeaveTest {
           assertThat(client.request(leaverId, "stop", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
           assertThat(blocked.join()).isEqualTo(SMALL);
           awaitLeft(cluster);
+        });
+  }
+
+  @Test
+  void taskThatLeavesCanStartAnotherMember() {
+    run(
+        cluster -> {
+          Callable<Membership> rejoin =
+              () -> {
+                leaver.event("goodbye", SMALL);
+                leaver.leave();
+                return serve(leaverHost);
+              };
+          Membership next = leaverHost.scheduler().submit(rejoin).get();
+          cluster.advance(ofSeconds(20));
+          assertThat(client.member("h2").orElseThrow().present()).isTrue();
+          assertThat(client.request(next.self().id(), "slow", SMALL, TIMEOUT).join())
+              .isEqualTo(SMALL);
         });
   }
 
