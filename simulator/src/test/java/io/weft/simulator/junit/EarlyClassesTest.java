@@ -3,6 +3,7 @@ package io.weft.simulator.junit;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
@@ -45,7 +46,7 @@ class EarlyClassesTest {
   @Test
   void compiledCodeIsRedirectedAndABoundMethodReferenceIsReported() throws Exception {
     Process jvm =
-        new ProcessBuilder(
+        Programs.command(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+EnableDynamicAgentLoading",
                 "-XX:CompileCommand=quiet",
