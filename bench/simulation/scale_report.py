@@ -32,6 +32,10 @@ ROWS = [
     Row("Peak traffic, busiest host (kB/s)", FAULTS, "peak-bytes-max", 1000),
     Row("Peak work, mean host (millicores)", FAULTS, "peak-millicores-mean", charted=True),
     Row("Peak work, busiest host (millicores)", FAULTS, "peak-millicores-max"),
+    Row("Heal: total work, mean host (CPU ms)", "heal", "work-millis-mean"),
+    Row("Heal: total work, busiest host (CPU ms)", "heal", "work-millis-max"),
+    Row("False failures, worst phase", FAULTS, "false-positives"),
+    Row("Frames lost on direct tunnels, worst phase", FAULTS, "frames-lost"),
     Row("Simulator: CPU before the faults (s)", "idle", "cpu-seconds-since-start"),
     Row("Simulator: CPU in total (s)", "heal", "cpu-seconds-since-start"),
     Row("Simulator: live heap when idle (MB)", "idle", "live-heap-mb"),
@@ -57,6 +61,7 @@ def table(results: list[Result]) -> str:
     for row in ROWS:
         lines.append(f"| {row.title} | " + " | ".join(number(row.value(r)) for r in results) + " |")
     lines += [f"\n{label(r)}: failed in phase {r['failed']}" for r in results if "failed" in r]
+    lines += [f"\n{label(r)}: {r['damage']}" for r in results if "damage" in r]
     return "\n".join(lines)
 
 

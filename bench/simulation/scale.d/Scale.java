@@ -42,6 +42,13 @@ public final class Scale {
       }
       figures.replaceAll((_, value) -> Math.round(value * 100) / 100.0);
       System.err.println(name + ": " + figures);
+      if (phase != Phase.FORM) {
+        run.attribution().forEach(line -> System.err.println("    " + line));
+        result.put(name + "-attribution", run.attribution());
+      }
+      if (!run.damage().isEmpty()) {
+        result.put("damage", run.damage().toString());
+      }
       boolean failed = !run.violations().isEmpty();
       result.put(failed ? "failed" : name, failed ? name + ": " + run.violations() : figures);
       String json = new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(result);
@@ -54,6 +61,8 @@ public final class Scale {
         break;
       }
     }
+    run.damage().forEach(System.err::println);
+    System.exit(run.damage().isEmpty() ? 0 : 1);
   }
 
   private static void progress(long nanos) {

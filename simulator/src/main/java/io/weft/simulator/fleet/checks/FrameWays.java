@@ -141,7 +141,7 @@ public final class FrameWays {
   }
 
   /** The first pair of endpoints that share a network. */
-  Optional<Way> between(FleetHost from, FleetHost to) {
+  public Optional<Way> between(FleetHost from, FleetHost to) {
     for (HostKernel.Port sender : from.kernel().ports().values()) {
       for (HostKernel.Port receiver : to.kernel().ports().values()) {
         if (sender.order().vni() == receiver.order().vni()) {

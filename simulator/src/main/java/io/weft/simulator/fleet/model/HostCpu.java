@@ -1,8 +1,10 @@
 package io.weft.simulator.fleet.model;
 
+import io.weft.gossip.transport.Channel;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Counts a host's CPU time in every run. It delays the host only under a {@link CpuQuota}. */
 public final class HostCpu {
@@ -15,6 +17,7 @@ public final class HostCpu {
   private long[] runs = new long[CpuCost.values().length];
   private long usedNanos;
   private long workNanos;
+  private @Nullable WorkProfile profile;
 
   HostCpu(World world) {
     control = new CpuThread(world, quotas);
@@ -38,8 +41,29 @@ public final class HostCpu {
   }
 
   /** Counts one operation and returns its cost. */
-  @SuppressWarnings("EnumOrdinal") // called for every message
   long charge(CpuCost cost) {
+    if (profile != null) {
+      profile.add(cost);
+    }
+    return account(cost);
+  }
+
+  /** Counts one link message, sent or received, and returns its cost. */
+  long chargeMessage(Channel channel, byte[] message) {
+    if (profile != null) {
+      profile.addMessage(channel, message);
+    }
+    return account(CpuCost.MESSAGE);
+  }
+
+  /** Attributes all further work to a new profile, which costs the simulator some time. */
+  public WorkProfile startProfile() {
+    profile = new WorkProfile();
+    return profile;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // called for every message
+  private long account(CpuCost cost) {
     long nanos = cost.nanos(runs[cost.ordinal()]++);
     usedNanos += nanos;
     workNanos += cost.warmNanos;

@@ -120,7 +120,8 @@ final class HostInbox implements FabricHost {
 
   /** Queues a link event on the transport thread, behind any handshakes. */
   private void put(HostInput input) {
-    long nanos = input instanceof HostInput.Message ? host.cpu().charge(CpuCost.MESSAGE) : 0;
+    long nanos =
+        input instanceof HostInput.Message m ? host.cpu().chargeMessage(m.channel(), m.bytes()) : 0;
     host.cpu().transport.run(nanos, () -> host.put(host.life(), input));
   }
 }

@@ -125,7 +125,7 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void sendLink(long linkId, Channel channel, byte[] message) {
-    host.cpu().charge(CpuCost.MESSAGE);
+    host.cpu().chargeMessage(channel, message);
     byte[] bytes =
         channel == Channel.REGISTRY && host.spec().isRogue()
             ? RogueWorker.falsifyHello(message)

@@ -23,6 +23,7 @@ final class PhaseMeter {
   /** The pairs of an observer and a peer that it should declare failed, but has not yet. */
   private final BitSet undetected = new BitSet();
 
+  private final WorkAttribution attribution;
   private final int outages;
   private long detectedNanos;
   private long sampledNanos;
@@ -42,6 +43,7 @@ final class PhaseMeter {
           .forEach(peer -> undetected.set(pair(host.number, peer)));
     }
     outages = undetected.cardinality();
+    attribution = new WorkAttribution(fleet);
   }
 
   private int pair(int observer, FleetHost peer) {
@@ -68,6 +70,7 @@ final class PhaseMeter {
     sampledNanos = nowNanos;
     peak("bytes", host -> bytes[host.number] / seconds);
     peak("millicores", host -> (host.cpu().workNanos() - workNanos[host.number]) / 1e6 / seconds);
+    attribution.sample(seconds);
     Arrays.fill(bytes, 0);
     fleet.hosts().forEach(host -> workNanos[host.number] = host.cpu().workNanos());
   }
@@ -78,8 +81,14 @@ final class PhaseMeter {
     peaks.merge("peak-" + unit + "-max", rates.getMax(), Math::max);
   }
 
+  List<String> attribution() {
+    return attribution.lines();
+  }
+
   SortedMap<String, Double> figures() {
     SortedMap<String, Double> figures = new TreeMap<>(peaks);
+    figures.put("work-millis-mean", attribution.totals().getAverage() / 1e6);
+    figures.put("work-millis-max", attribution.totals().getMax() / 1e6);
     if (outages > 0) {
       figures.put("detected-percent", 100.0 * (outages - undetected.cardinality()) / outages);
       if (undetected.isEmpty()) {

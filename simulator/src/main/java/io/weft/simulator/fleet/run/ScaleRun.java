@@ -5,10 +5,12 @@ import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.fleet.checks.Convergence;
 import io.weft.simulator.fleet.checks.Measures;
+import io.weft.simulator.fleet.model.CpuQuota;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.scenario.Cuts;
 import io.weft.simulator.scenario.FaultSpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -16,15 +18,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a large cluster through the phases of {@code bench/simulation/scale}, with the checks of a
  * {@link FleetRun}. A scenario fixes its times in advance; here a phase begins as soon as the
- * previous one has ended, so that no time is spent on waiting.
+ * previous one has ended, so that no time is spent on waiting. From the first fault on, each agent
+ * has half a core.
  */
 public final class ScaleRun {
   private static final long SECOND = 1_000_000_000L;
   private static final long PARTITION_MILLIS = 60_000;
+  private static final double CORES_PER_AGENT = 0.5;
 
   /** The tunnels that the checks opened expire within this time, and then their links. */
   private static final long EXPIRY_NANOS = 60 * SECOND;
@@ -46,7 +51,9 @@ public final class ScaleRun {
 
   private final FleetRun run;
   private final Fleet fleet;
+  private final List<Violation> damage = new ArrayList<>();
   private PhaseMeter meter;
+  private @Nullable DirectTunnels tunnels;
 
   /** {@code progress} receives the virtual time in nanoseconds, several times a virtual second. */
   public ScaleRun(int hosts, int hostsPerNetwork, long seed, LongConsumer progress) {
@@ -60,10 +67,22 @@ public final class ScaleRun {
     return fleet.findings().violations();
   }
 
+  /** False failures and lost frames. These do not end the run, so its figures are complete. */
+  public List<Violation> damage() {
+    return List.copyOf(damage);
+  }
+
+  /** Describes the last phase's work by role and message type. */
+  public List<String> attribution() {
+    return meter.attribution();
+  }
+
   /** Runs a phase and returns its figures. */
   public SortedMap<String, Double> run(Phase phase) {
     Measures measures = run.monitor.measures();
     double falseBefore = measures.rates().getOrDefault(Measures.FALSE_POSITIVES, 0.0);
+    long sentBefore = tunnels == null ? 0 : tunnels.sent();
+    long lostBefore = tunnels == null ? 0 : tunnels.lost();
     meter = new PhaseMeter(fleet, (_, _) -> false);
     switch (phase) {
       case FORM -> form();
@@ -74,8 +93,21 @@ public final class ScaleRun {
     }
     SortedMap<String, Double> rates = measures.rates();
     SortedMap<String, Double> figures = meter.figures();
-    figures.put(
-        Measures.FALSE_POSITIVES, rates.getOrDefault(Measures.FALSE_POSITIVES, 0.0) - falseBefore);
+    double falseFailures = rates.getOrDefault(Measures.FALSE_POSITIVES, 0.0) - falseBefore;
+    figures.put(Measures.FALSE_POSITIVES, falseFailures);
+    if (falseFailures > 0) {
+      damaged(
+          "false-failure", phase, (long) falseFailures + " reports of a reachable host's failure");
+    }
+    if (tunnels != null) {
+      long lost = tunnels.lost() - lostBefore;
+      figures.put("frames-sent", (double) (tunnels.sent() - sentBefore));
+      figures.put("frames-lost", (double) lost);
+      if (lost > 0) {
+        damaged(
+            "frame-lost", phase, lost + " frames lost; the run's first: " + tunnels.firstLoss());
+      }
+    }
     if (phase == Phase.IDLE) {
       rates.keySet().removeIf(name -> !name.startsWith("idle-"));
       figures.putAll(rates);
@@ -83,6 +115,10 @@ public final class ScaleRun {
       figures.put(Measures.CONVERGENCE, Objects.requireNonNull(rates.get(Measures.CONVERGENCE)));
     }
     return figures;
+  }
+
+  private void damaged(String kind, Phase phase, String detail) {
+    damage.add(new Violation(kind, fleet.world().nowNanos(), phase + ": " + detail));
   }
 
   private void form() {
@@ -112,15 +148,36 @@ public final class ScaleRun {
     for (int i = 0; i < count; i++) {
       victims.add(others.get(i * others.size() / count).number);
     }
+    openTunnels(victims);
+    fleet.hosts().forEach(host -> host.cpu().limit(new CpuQuota(CORES_PER_AGENT), true));
     inject(
         new FaultSpec.Crash(nowMillis(), 0, List.copyOf(victims), true, false),
         (observer, peer) -> !victims.contains(observer) && victims.contains(peer));
     run.converge(Convergence.Extent.ALL, true);
   }
 
+  private void openTunnels(SortedSet<Integer> victims) {
+    DirectTunnels opening =
+        new DirectTunnels(
+            fleet,
+            run.monitor.ways(),
+            (one, other) ->
+                !victims.contains(one)
+                    && !victims.contains(other)
+                    && (one <= half()) == (other <= half()));
+    for (long waited = 0; !opening.open() && waited < run.bound(); waited += SECOND) {
+      runFor(SECOND);
+    }
+    tunnels = opening;
+  }
+
+  /** The number of hosts on the first side of the partition. */
+  private int half() {
+    return Math.ceilDiv(fleet.hosts().size(), 2);
+  }
+
   private void partition() {
-    int hosts = fleet.hosts().size();
-    var halves = ScaleScenario.groups(1, hosts, Math.ceilDiv(hosts, 2));
+    var halves = ScaleScenario.groups(1, fleet.hosts().size(), half());
     var fault = new FaultSpec.Partition(nowMillis(), PARTITION_MILLIS, halves, false);
     inject(fault, Cuts.of(fault, fleet.scenario().hosts()));
     run.looking(FleetHost.millis(fault.endMillis()));
@@ -166,6 +223,9 @@ public final class ScaleRun {
     @Override
     public void passed(long atNanos) {
       meter.tick(atNanos);
+      if (tunnels != null) {
+        tunnels.check();
+      }
       progress.accept(atNanos);
     }
 

@@ -19,6 +19,9 @@ class ScaleRunTest {
       figures.put(phase, run.run(phase));
       assertThat(run.violations()).as("%s", phase).isEmpty();
     }
+    assertThat(run.damage()).isEmpty();
+    assertThat(figures.get(Phase.HEAL).get("frames-sent")).isPositive();
+    assertThat(run.attribution()).anyMatch(line -> line.matches("LEADER .*raft message.*"));
     Map<String, Double> idle = figures.get(Phase.IDLE);
     Map<String, Double> crash = figures.get(Phase.CRASH);
     assertThat(idle.get("idle-links-mean")).isBetween(4.0, 7.0);
