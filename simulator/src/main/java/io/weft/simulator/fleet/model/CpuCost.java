@@ -7,6 +7,8 @@ package io.weft.simulator.fleet.model;
 public enum CpuCost {
   /** One wake-up of the control thread. */
   STEP(6_800, 1_000),
+  /** One wake-up of a transport or probe thread, whose caches have gone cold while it slept. */
+  WAKE_UP(660, 540),
   /** One datagram, sent or received. */
   DATAGRAM(200, 170),
   MESSAGE(520, 280),
@@ -27,7 +29,7 @@ public enum CpuCost {
   }
 
   /** The cost in a JVM that has run the operation this often. */
-  long nanos(long runs) {
+  public long nanos(long runs) {
     return warmNanos + (coldNanos - warmNanos) * Math.max(0, WARM_UP - runs) / WARM_UP;
   }
 }

@@ -8,18 +8,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts a host's CPU time in every run. It delays the host only under a {@link CpuQuota}. */
 public final class HostCpu {
+  /** Datagrams and messages within this time share one wake-up. */
+  private static final long AWAKE_NANOS = 1_000_000L;
+
   final CpuThread control;
   final CpuThread transport;
   final CpuThread probes;
 
+  private final World world;
   private final List<CpuQuota> quotas = new ArrayList<>();
   private final List<CpuThread> threads;
   private long[] runs = new long[CpuCost.values().length];
   private long usedNanos;
   private long workNanos;
+  private long asleepNanos;
   private @Nullable WorkProfile profile;
 
   HostCpu(World world) {
+    this.world = world;
     control = new CpuThread(world, quotas);
     transport = new CpuThread(world, quotas);
     probes = new CpuThread(world, quotas);
@@ -40,7 +46,7 @@ public final class HostCpu {
     return !quotas.isEmpty();
   }
 
-  /** Counts one operation and returns its cost. */
+  /** Counts one operation and returns its cost, including any wake-up that it causes. */
   long charge(CpuCost cost) {
     if (profile != null) {
       profile.add(cost);
@@ -48,7 +54,7 @@ public final class HostCpu {
     return account(cost);
   }
 
-  /** Counts one link message, sent or received, and returns its cost. */
+  /** As {@link #charge}, for one link message, sent or received. */
   long chargeMessage(Channel channel, byte[] message) {
     if (profile != null) {
       profile.addMessage(channel, message);
@@ -67,7 +73,13 @@ public final class HostCpu {
     long nanos = cost.nanos(runs[cost.ordinal()]++);
     usedNanos += nanos;
     workNanos += cost.warmNanos;
-    return nanos;
+    return cost == CpuCost.DATAGRAM || cost == CpuCost.MESSAGE ? nanos + wakeUp() : nanos;
+  }
+
+  private long wakeUp() {
+    boolean asleep = world.nowNanos() >= asleepNanos && transport.backlog() == 0;
+    asleepNanos = world.nowNanos() + AWAKE_NANOS;
+    return asleep ? charge(CpuCost.WAKE_UP) : 0;
   }
 
   /** How often the running process has performed an operation. */

@@ -25,7 +25,7 @@ final class StarvedPeerTest {
 
   @Test
   void aStarvedHostThatStillSendsIsNotFailed() {
-    assertThat(secondsUntilFailures("cpu: {hosts: [5], cores: 0.002}")).isEmpty();
+    assertThat(secondsUntilFailures("cpu: {hosts: [5], cores: 0.0025}")).isEmpty();
   }
 
   @ParameterizedTest
