@@ -24,6 +24,7 @@ final class CatchUp {
   private final Members members;
   private final Outbox outbox;
   private final Broadcasts broadcasts;
+  private final EventHints hints;
   private final RandomGenerator random;
 
   /** Peers that received an offer since the last periodic exchange. */
@@ -37,11 +38,13 @@ final class CatchUp {
       Members members,
       Outbox outbox,
       Broadcasts broadcasts,
+      EventHints hints,
       RandomGenerator random) {
     this.config = config;
     this.members = members;
     this.outbox = outbox;
     this.broadcasts = broadcasts;
+    this.hints = hints;
     this.random = random;
   }
 
@@ -81,7 +84,9 @@ final class CatchUp {
     broadcasts.witness(holdings.ltime());
     if (!holdings.wanted()) {
       List<Body.Holdings.Held> missing = acceptable(broadcasts.missing(holdings.held()));
-      if (!missing.isEmpty()) {
+      if (step.out().isRestricted(sender)) {
+        missing.forEach(held -> hints.add(sender, held));
+      } else if (!missing.isEmpty()) {
         sendHoldings(step, peer, missing, true);
       }
       if (broadcasts.retainedCount() > 0) {
@@ -94,6 +99,20 @@ final class CatchUp {
       servedNanos.put(sender, step.nowNanos());
       sendWanted(step, peer, broadcasts.find(holdings.held()));
     }
+  }
+
+  /** Requests the {@link EventHints} from their owners. */
+  void requestHinted(Step step) {
+    hints
+        .take(step)
+        .forEach(
+            (prefix, items) -> {
+              MemberEntry owner = memberWith(prefix);
+              List<Body.Holdings.Held> missing = broadcasts.missing(items);
+              if (owner != null && owner.present() && !missing.isEmpty()) {
+                sendHoldings(step, owner, missing, true);
+              }
+            });
   }
 
   /** Limits responses to one per gossip interval, since the requester may be spoofed. */
@@ -121,23 +140,23 @@ final class CatchUp {
     return missing.stream()
         .filter(
             h -> {
-              Long generation = generationOf(h.owner());
+              MemberEntry owner = memberWith(h.owner());
               // An unknown owner may be known by the time the response arrives.
               return h.owner() != self
-                  && (generation == null
-                      || broadcasts.acceptsGeneration(h.generation(), generation, h.owner()));
+                  && (owner == null
+                      || broadcasts.acceptsGeneration(
+                          h.generation(), owner.item.generation(), h.owner()));
             })
         .toList();
   }
 
-  /** The generation of the member with this ID prefix, or null. */
-  private @Nullable Long generationOf(long prefix) {
+  private @Nullable MemberEntry memberWith(long prefix) {
     byte[] highest = new byte[NodeId.BYTES];
     Arrays.fill(highest, (byte) -1);
     int rank =
         members.index().rank(NodeId.ofBytes(ByteBuffer.wrap(highest).putLong(prefix).array()));
     MemberEntry entry = rank == 0 ? null : members.index().sorted().get(rank - 1);
-    return entry != null && idPrefix(entry.id()) == prefix ? entry.item.generation() : null;
+    return entry != null && idPrefix(entry.id()) == prefix ? entry : null;
   }
 
   private static long idPrefix(NodeId id) {

@@ -75,6 +75,11 @@ final class EventOutbox {
     }
   }
 
+  /** How many events of this size a peer without a link receives per message. */
+  int perDatagram(UserItem event) {
+    return Math.max(1, (outbox.datagramBytes() - FRAME_BYTES) / bytes(event));
+  }
+
   void forgetIdle(Step step) {
     paced.values().removeIf(bucket -> bucket.tokens(step.nowNanos()) == BURST_TOKENS);
   }

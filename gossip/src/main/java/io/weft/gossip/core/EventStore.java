@@ -49,8 +49,22 @@ final class EventStore {
   }
 
   @Nullable EventReplica find(EventCursor cursor) {
-    TreeMap<Long, EventReplica> generations = streams.get(cursor.owner());
-    return generations == null ? null : generations.get(cursor.generation());
+    return find(cursor.owner(), cursor.generation());
+  }
+
+  @Nullable EventReplica find(NodeId owner, long generation) {
+    TreeMap<Long, EventReplica> generations = streams.get(owner);
+    return generations == null ? null : generations.get(generation);
+  }
+
+  /** The local head of the cursor's stream, without creating that stream. */
+  EventCursor head(EventCursor of) {
+    EventReplica stream = find(of);
+    return stream == null ? new EventCursor(of.owner(), of.generation(), 0, 0) : stream.head();
+  }
+
+  boolean isBehind(EventCursor cursor) {
+    return head(cursor).position() < cursor.position();
   }
 
   /** Returns a peer's stream, or null if the peer or that generation is not known yet. */
@@ -135,11 +149,20 @@ final class EventStore {
     stream.append(entry);
     stream.changedNanos = step.nowNanos();
     if (++retained >= MAX_RETAINED + EVICTION_BATCH) {
-      EventReplica largest = all().max(Comparator.comparingInt(this::evictable)).orElseThrow();
+      EventReplica largest = largestOfBusiestOwner();
       for (int i = 0; i < EVICTION_BATCH && largest.size() > 0; i++) {
         dropOldest(largest);
       }
     }
+  }
+
+  /** Owners are compared first, or one could hide a flood by spreading it over generations. */
+  private EventReplica largestOfBusiestOwner() {
+    return streams.values().stream()
+        .map(TreeMap::values)
+        .max(Comparator.comparingInt(of -> of.stream().mapToInt(this::evictable).sum()))
+        .flatMap(of -> of.stream().max(Comparator.comparingInt(this::evictable)))
+        .orElseThrow();
   }
 
   /**
@@ -148,7 +171,7 @@ final class EventStore {
    */
   private int evictable(EventReplica stream) {
     boolean own = stream.owner.equals(members.self().id());
-    return stream.size() - (own ? SendWindow.MAX_UNACKNOWLEDGED + EVICTION_BATCH : 0);
+    return Math.max(0, stream.size() - (own ? SendWindow.MAX_UNACKNOWLEDGED + EVICTION_BATCH : 0));
   }
 
   private void dropOldest(EventReplica stream) {

@@ -4,6 +4,7 @@ import io.weft.gossip.GossipConfig;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Body.EventCursor;
 import io.weft.gossip.wire.UserItem;
+import io.weft.security.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Makes user events reliable (INV-EVT-1). A member offers the heads of its {@link EventReplica}s,
  * and a peer that is behind pulls the rest. The sender offers until every peer has acknowledged.
  * Other members offer to random peers, in case the sender is gone or unreachable.
+ *
+ * <p>A restricted peer is {@linkplain RestrictedClaims#believes believed} only about its own
+ * events. Its offer of others is a <em>hint</em>: it changes no replica, and starts a pull from the
+ * owner or an unrestricted peer.
  */
 final class EventSync {
   private static final int MAX_ATTEMPTS = 5;
@@ -21,9 +26,19 @@ final class EventSync {
   /** Bounds the reorder buffers and the responses in flight. */
   private static final int MAX_PULLS = 32;
 
-  /** An open request, one per stream, for the events from {@code base} towards {@code target}. */
-  private record Pull(
-      MemberEntry source, long base, EventCursor target, int attempt, long deadlineNanos) {}
+  /** Keeps a restricted peer's false offers from occupying all pulls. */
+  private static final int MAX_PULLS_PER_RESTRICTED_PEER = 2;
+
+  private record StreamId(NodeId owner, long generation) {
+    StreamId(EventCursor cursor) {
+      this(cursor.owner(), cursor.generation());
+    }
+  }
+
+  private record Offer(MemberEntry peer, EventCursor head, boolean isHint) {}
+
+  /** An open request, one per stream, for the events from {@code base} towards the offered head. */
+  private record Pull(Offer offer, long base, int attempt, long deadlineNanos) {}
 
   private final GossipConfig config;
   private final Members members;
@@ -31,7 +46,7 @@ final class EventSync {
   private final RandomGenerator random;
   private final EventStore store;
   private final EventOutbox outbox;
-  private final Map<EventReplica, Pull> pulls = new LinkedHashMap<>();
+  private final Map<StreamId, Pull> pulls = new LinkedHashMap<>();
   private @Nullable SendWindow window;
   private long nextRoundNanos = Long.MIN_VALUE / 2;
   private long nextFullOfferNanos = Long.MIN_VALUE;
@@ -59,8 +74,8 @@ final class EventSync {
   }
 
   /** Whether every present peer is known to pull the events that are not gossiped. */
-  boolean reachesAll() {
-    return window != null && window.allResponded();
+  boolean reachesAll(Step step) {
+    return window != null && window.allPull(step);
   }
 
   boolean delivered(long nowNanos) {
@@ -80,6 +95,9 @@ final class EventSync {
   }
 
   void publish(Step step, UserItem event) {
+    if (window != null) {
+      window.charge(step, outbox.perDatagram(event));
+    }
     EventReplica stream = store.appendOwn(step, event);
     if (window == null || window.stream.generation != stream.generation) {
       window = new SendWindow(members, stream);
@@ -95,6 +113,12 @@ final class EventSync {
     return stream != null && stream.admitEarly(event.number());
   }
 
+  /** Whether the event's stream has been offered, so that it arrives without gossip too. */
+  boolean isOffered(UserItem event) {
+    EventReplica stream = store.find(event.owner(), event.generation());
+    return stream != null && stream.offered().position() > 0;
+  }
+
   void receive(Step step, MemberEntry peer, Body.OfEvents message) {
     schedule.eventStreams = true;
     switch (message) {
@@ -106,16 +130,38 @@ final class EventSync {
 
   private void onOffer(Step step, MemberEntry peer, EventCursor head) {
     noteAcknowledgement(step, peer, head);
+    if (!RestrictedClaims.believes(step, peer.id(), head.owner())) {
+      if (store.isBehind(head) && members.get(head.owner()) != null) {
+        var unused = startPull(step, new Offer(peer, head, /* isHint= */ true));
+      }
+      return;
+    }
     EventReplica stream = store.replica(step, head.owner(), head.generation());
     if (stream == null) {
       return;
     }
     stream.onOffer(head, step.nowNanos());
-    if (stream.isBehind(head) && !pulls.containsKey(stream) && pulls.size() < MAX_PULLS) {
-      pull(step, stream, peer, head, 1);
-    } else {
+    if (!stream.isBehind(head) || !startPull(step, new Offer(peer, head, /* isHint= */ false))) {
       acknowledge(step, peer, stream);
     }
+  }
+
+  /** Returns false if the offer has to wait. A believed offer replaces a hint. */
+  private boolean startPull(Step step, Offer offer) {
+    Pull open = pulls.get(new StreamId(offer.head()));
+    boolean starts =
+        open == null ? hasRoom(step, offer.peer()) : open.offer().isHint() && !offer.isHint();
+    if (starts) {
+      pull(step, offer, 1);
+    }
+    return starts;
+  }
+
+  private boolean hasRoom(Step step, MemberEntry peer) {
+    return pulls.size() < MAX_PULLS
+        && (!step.out().isRestricted(peer.id())
+            || pulls.values().stream().filter(p -> p.offer().peer().id().equals(peer.id())).count()
+                < MAX_PULLS_PER_RESTRICTED_PEER);
   }
 
   private void onRequest(Step step, MemberEntry peer, EventCursor head) {
@@ -127,17 +173,24 @@ final class EventSync {
   }
 
   private void onBatch(Step step, MemberEntry peer, Body.EventBatch batch) {
-    EventReplica stream = store.find(batch.floor());
-    Pull pull = pulls.get(stream);
-    if (stream == null || pull == null) {
+    EventCursor floor = batch.floor();
+    Pull pull = pulls.get(new StreamId(floor));
+    if (pull == null || !RestrictedClaims.believes(step, peer.id(), floor.owner())) {
+      return;
+    }
+    EventReplica stream =
+        pull.offer().isHint()
+            ? store.replica(step, floor.owner(), floor.generation())
+            : store.find(floor);
+    if (stream == null) {
       return;
     }
     store.apply(step, peer.id(), stream, batch);
-    if (!stream.isBehind(pull.target()) && stream.head().position() >= batch.end()) {
-      endPull(stream);
+    if (!stream.isBehind(pull.offer().head()) && stream.head().position() >= batch.end()) {
+      endPull(pull);
       acknowledge(step, peer, stream);
     } else if (batch.end() > pull.base() && stream.head().position() >= batch.end()) {
-      pull(step, stream, pull.source(), pull.target(), 1);
+      pull(step, pull.offer(), 1);
     }
   }
 
@@ -154,24 +207,41 @@ final class EventSync {
     }
   }
 
-  private void pull(
-      Step step, EventReplica stream, MemberEntry source, EventCursor target, int attempt) {
+  private void pull(Step step, Offer offer, int attempt) {
     long deadline = step.in(config.gossipIntervalMillis() * attempt * schedule.budget.stretch());
-    pulls.put(stream, new Pull(source, stream.head().position(), target, attempt, deadline));
-    outbox.request(step, source, stream.head());
+    EventCursor head = store.head(offer.head());
+    pulls.put(new StreamId(head), new Pull(offer, head.position(), attempt, deadline));
+    MemberEntry source = offer.isHint() ? believedSource(step, head, attempt) : offer.peer();
+    if (source != null) {
+      outbox.request(step, source, head);
+    }
     wakeAt(deadline);
   }
 
-  private void endPull(EventReplica stream) {
-    pulls.remove(stream);
-    stream.clearBuffer();
+  /** Tries the owner first, which spares the unrestricted peers, since they may be few. */
+  private @Nullable MemberEntry believedSource(Step step, EventCursor stream, int attempt) {
+    MemberEntry owner = members.get(stream.owner());
+    if (attempt == 1 && owner != null && owner.present()) {
+      return owner;
+    }
+    List<MemberEntry> trusted =
+        members.index().sample(1, random, member -> !step.out().isRestricted(member.id()));
+    return trusted.isEmpty() ? null : trusted.getFirst();
+  }
+
+  private void endPull(Pull pull) {
+    pulls.remove(new StreamId(pull.offer().head()));
+    EventReplica stream = store.find(pull.offer().head());
+    if (stream != null) {
+      stream.clearBuffer();
+    }
   }
 
   /** Retries overdue requests, and offers local events to the peers that lack them. */
   void runDue(Step step) {
     schedule.eventsNanos = Long.MAX_VALUE;
     nextRoundNanos = step.in(SendWindow.ROUND_MILLIS * schedule.budget.stretch());
-    new LinkedHashMap<>(pulls).forEach((stream, pull) -> retry(step, stream, pull));
+    List.copyOf(pulls.values()).forEach(pull -> retry(step, pull));
     SendWindow own = window;
     if (own != null && (own.stream.size() > 0 || step.nowNanos() < settledNanos)) {
       own.takeDue(step).forEach(peer -> outbox.offer(step, peer, List.of(own.stream.head())));
@@ -179,14 +249,15 @@ final class EventSync {
     }
   }
 
-  private void retry(Step step, EventReplica stream, Pull pull) {
-    int attempt = stream.head().position() > pull.base() ? 1 : pull.attempt() + 1;
+  private void retry(Step step, Pull pull) {
+    EventCursor target = pull.offer().head();
+    int attempt = store.head(target).position() > pull.base() ? 1 : pull.attempt() + 1;
     if (pull.deadlineNanos() > step.nowNanos()) {
       wakeAt(pull.deadlineNanos());
-    } else if (attempt <= MAX_ATTEMPTS && stream.isBehind(pull.target())) {
-      pull(step, stream, pull.source(), pull.target(), attempt);
+    } else if (attempt <= MAX_ATTEMPTS && store.isBehind(target)) {
+      pull(step, pull.offer(), attempt);
     } else {
-      endPull(stream);
+      endPull(pull);
     }
   }
 

@@ -144,8 +144,9 @@ public final class GossipCore {
         new AntiEntropy(config, members, store, buckets, updates, outbox, verifier, pulls, random);
     this.syncThrottle = new SyncThrottle(config, sync, schedule, random);
     this.events = new EventSync(config, members, outbox, broadcasts, schedule, random);
-    this.users = new UserTraffic(config, members, outbox, broadcasts, events, schedule);
-    this.catchUp = new CatchUp(config, members, outbox, broadcasts, random);
+    EventHints eventHints = new EventHints(config, schedule);
+    this.users = new UserTraffic(config, members, outbox, broadcasts, events, eventHints, schedule);
+    this.catchUp = new CatchUp(config, members, outbox, broadcasts, eventHints, random);
     this.leaves = new DeferredLeaves(members);
     this.receiver =
         new Receiver(
@@ -481,6 +482,9 @@ public final class GossipCore {
     }
     if (schedule.eventsNanos <= step.nowNanos()) {
       events.runDue(step);
+    }
+    if (schedule.eventHintsNanos <= step.nowNanos()) {
+      catchUp.requestHinted(step);
     }
     if (schedule.staleRecordsNanos <= step.nowNanos()) {
       sync.collect(step);

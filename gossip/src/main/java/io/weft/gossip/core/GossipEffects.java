@@ -95,6 +95,11 @@ public interface GossipEffects {
     return false;
   }
 
+  /** Whether {@linkplain #isRestricted restricted} peers are known to run 0.5.0 or later. */
+  default boolean restrictedPeersPullEvents() {
+    return false;
+  }
+
   /** Whether a {@linkplain #isRestricted restricted} peer may add this member to the table. */
   default boolean mayIntroduce(NodeId member) {
     return true;

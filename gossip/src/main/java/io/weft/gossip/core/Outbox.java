@@ -138,7 +138,7 @@ final class Outbox {
     return new MessageBuilder(codec, members.self(), body, budgetBytes(receiver));
   }
 
-  private int datagramBytes() {
+  int datagramBytes() {
     return config.datagramBudgetBytes()
         - (members.self().attestation() == null ? 0 : GossipEffects.SENDER_TAG_BYTES);
   }

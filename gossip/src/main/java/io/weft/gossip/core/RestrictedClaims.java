@@ -29,6 +29,14 @@ final class RestrictedClaims {
     this.signatures = signatures;
   }
 
+  /**
+   * Whether to believe a peer about an owner's events and queries. They are not signed, so a
+   * restricted peer can only prompt a request to a peer that is believed.
+   */
+  static boolean believes(Step step, NodeId peer, NodeId owner) {
+    return peer.equals(owner) || !step.out().isRestricted(peer);
+  }
+
   /** Returns what to merge, or null. {@link LocalMember} limits the claims about this node. */
   @Nullable MemberItem filter(Step step, Route route, MemberItem claim, NodeId sender) {
     startupEndNanos = Math.min(startupEndNanos, step.in(STARTUP_MILLIS));

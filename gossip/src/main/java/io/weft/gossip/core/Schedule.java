@@ -35,6 +35,9 @@ final class Schedule {
   /** Next round of {@link EventSync}. */
   long eventsNanos = Long.MAX_VALUE;
 
+  /** Next round of {@link EventHints}. */
+  long eventHintsNanos = Long.MAX_VALUE;
+
   /** Whether {@link EventSync} knows of any events. */
   boolean eventStreams;
 
@@ -73,7 +76,7 @@ final class Schedule {
   long nextNanos() {
     return Math.min(
         Math.min(suspicionNanos, deferredSyncNanos),
-        Math.min(staleRecordsNanos, Math.min(queryNanos, eventsNanos)));
+        Math.min(staleRecordsNanos, Math.min(queryNanos, Math.min(eventsNanos, eventHintsNanos))));
   }
 
   long nextProberNanos() {

@@ -1,5 +1,6 @@
 package io.weft.gossip.core;
 
+import io.weft.gossip.budget.TokenBucket;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,6 +23,17 @@ final class SendWindow {
   /** Unanswered offers back off to 2^this rounds. */
   private static final int MAX_DOUBLINGS = 6;
 
+  /**
+   * The rate that no restricted peer can hold the sender below, in datagrams filled with events.
+   * {@link EventOutbox} supplies an honest one faster than this, even without a link.
+   */
+  private static final int GUARANTEED_DATAGRAMS_PER_SECOND = 60;
+
+  private static final int GUARANTEED_BURST_SECONDS = 10;
+  private static final int TOKENS_PER_DATAGRAM = 1_000;
+  private static final int TOKENS_PER_SECOND =
+      GUARANTEED_DATAGRAMS_PER_SECOND * TOKENS_PER_DATAGRAM;
+
   private static final class Peer {
     final long generation;
     boolean responded;
@@ -38,6 +50,9 @@ final class SendWindow {
   final EventReplica stream;
   private final Members members;
   private final TreeMap<NodeId, Peer> peers = new TreeMap<>();
+  private final TokenBucket guaranteed =
+      new TokenBucket(
+          GUARANTEED_BURST_SECONDS * TOKENS_PER_SECOND, Step.NANOS_PER_SECOND / TOKENS_PER_SECOND);
 
   SendWindow(Members members, EventReplica stream) {
     this.members = members;
@@ -56,8 +71,12 @@ final class SendWindow {
   }
 
   /** False while some peer may depend on gossip alone, as those before 0.5.0 do. */
-  boolean allResponded() {
-    return members.index().present().stream().allMatch(member -> peer(member).responded);
+  boolean allPull(Step step) {
+    // A restricted peer must not limit the sender to gossip by posing as an old one.
+    boolean known = step.out().restrictedPeersPullEvents();
+    return members.index().present().stream()
+        .allMatch(
+            member -> peer(member).responded || (known && step.out().isRestricted(member.id())));
   }
 
   /**
@@ -75,14 +94,26 @@ final class SendWindow {
 
   /** Returns a peer that must catch up before another event is accepted. */
   @Nullable MemberEntry blocker(Step step) {
+    return blocker(step, /* includeRestricted= */ guaranteed.tokens(step.nowNanos()) <= 0);
+  }
+
+  /** Charges the next event to the guaranteed rate, if only that rate admits it. */
+  void charge(Step step, int eventsPerDatagram) {
+    if (step.out().authenticatesSenders() && blocker(step, /* includeRestricted= */ true) != null) {
+      guaranteed.charge(step.nowNanos(), TOKENS_PER_DATAGRAM / eventsPerDatagram);
+    }
+  }
+
+  private @Nullable MemberEntry blocker(Step step, boolean includeRestricted) {
     long stalledNanos = step.in(-STALL_MILLIS);
     for (MemberEntry member : members.index().present()) {
       Peer peer = peer(member);
       if (peer.responded && lag(peer) >= MAX_UNACKNOWLEDGED) {
-        // A restricted peer must not stop the sender by acknowledging one event at a time.
-        boolean catchingUp =
-            peer.progressNanos > stalledNanos && !step.out().isRestricted(member.id());
-        if (catchingUp || stream.firedAfter(peer.acknowledged + 1, stalledNanos)) {
+        boolean recent = stream.firedAfter(peer.acknowledged + 1, stalledNanos);
+        // A restricted peer must not slow the sender by acknowledging one event at a time.
+        if (step.out().isRestricted(member.id())
+            ? includeRestricted && recent
+            : recent || peer.progressNanos > stalledNanos) {
           return member;
         }
       }
@@ -93,7 +124,7 @@ final class SendWindow {
   /** Returns the peers to offer the head to in this round, longest waiting first. */
   List<MemberEntry> takeDue(Step step) {
     List<MemberEntry> due = new ArrayList<>();
-    for (MemberEntry member : lagging()) {
+    for (MemberEntry member : withTrustedFirst(step, lagging())) {
       Peer peer = peer(member);
       if (peer.offerNanos > step.nowNanos() || due.size() == OFFERS_PER_ROUND) {
         break;
@@ -103,6 +134,20 @@ final class SendWindow {
       due.add(member);
     }
     return due;
+  }
+
+  /**
+   * Puts one unrestricted peer first, since only those can supply the events if this node stops.
+   */
+  private List<MemberEntry> withTrustedFirst(Step step, List<MemberEntry> lagging) {
+    List<MemberEntry> ordered = new ArrayList<>(lagging);
+    for (int i = 0; i < ordered.size() && peer(ordered.get(i)).offerNanos <= step.nowNanos(); i++) {
+      if (!step.out().isRestricted(ordered.get(i).id())) {
+        ordered.addFirst(ordered.remove(i));
+        break;
+      }
+    }
+    return ordered;
   }
 
   long nextOfferNanos() {

@@ -31,6 +31,7 @@ final class UserTraffic {
   private final Outbox outbox;
   private final Broadcasts broadcasts;
   private final EventSync events;
+  private final EventHints hints;
   private final PendingQueries queries;
 
   UserTraffic(
@@ -39,12 +40,14 @@ final class UserTraffic {
       Outbox outbox,
       Broadcasts broadcasts,
       EventSync events,
+      EventHints hints,
       Schedule schedule) {
     this.config = config;
     this.members = members;
     this.outbox = outbox;
     this.broadcasts = broadcasts;
     this.events = events;
+    this.hints = hints;
     this.queries = new PendingQueries(schedule);
   }
 
@@ -52,7 +55,7 @@ final class UserTraffic {
     MemberItem self = members.self();
     boolean gossipFull = broadcasts.full(self.id(), /* queries= */ false);
     int bytes = UserItem.bytes(event.name(), event.payload().length, null);
-    String why = rejection(bytes, gossipFull && !events.reachesAll());
+    String why = rejection(bytes, gossipFull && !events.reachesAll(step));
     if (why.isEmpty()) {
       why = events.rejection(step);
     }
@@ -149,6 +152,10 @@ final class UserTraffic {
     List<UserItem> ordered = new ArrayList<>(items);
     ordered.sort(Comparator.comparingLong(UserItem::ltime));
     for (UserItem item : ordered) {
+      if (!RestrictedClaims.believes(step, sender, item.owner())) {
+        hint(sender, item);
+        continue;
+      }
       MemberEntry owner = members.get(item.owner());
       // Unknown owner or generation: do not mark it as seen, so a retransmission is accepted.
       if (owner == null
@@ -160,6 +167,14 @@ final class UserTraffic {
           && (item.asking() != null || events.admitGossiped(step, item))) {
         deliver(step, members.view(owner), item, "reported by " + sender.shortForm());
       }
+    }
+  }
+
+  private void hint(NodeId sender, UserItem item) {
+    if (item.asking() != null || !events.isOffered(item)) {
+      long owner = Body.Ping.mark(item.owner());
+      var held = new Body.Holdings.Held(owner, item.generation(), List.of(item.number()));
+      broadcasts.missing(List.of(held)).forEach(missing -> hints.add(sender, missing));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.weft.gossip.core;
 
+import io.weft.gossip.EventGap;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
@@ -12,6 +13,7 @@ import io.weft.gossip.testing.MemoryNetwork;
 import io.weft.gossip.testing.MemoryTransport;
 import io.weft.gossip.transport.Channel;
 import io.weft.gossip.transport.TransportListener;
+import io.weft.gossip.wire.Body;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,9 @@ final class Cluster {
 
   /** Whether datagrams arrive as if through a relay. Only for a cluster of hosts 1 and 2. */
   boolean relayed;
+
+  /** The restricted members. If there are any, datagrams prove their sender. */
+  final TreeSet<NodeId> workers = new TreeSet<>();
 
   /** Is told of each datagram. */
   Consumer<byte[]> tap = payload -> {};
@@ -129,6 +134,11 @@ final class Cluster {
     final MemoryTransport transport;
     final List<GossipEvent> events = new ArrayList<>();
     final TreeMap<Long, NodeId> peers = new TreeMap<>();
+    final List<EventGap> gaps = new ArrayList<>();
+
+    /** Whether it sends no offers, requests or batches by datagram, as before 0.5.0. */
+    boolean ignoresEventStreams;
+
     boolean dead;
     boolean left;
     private long timerNanos = Long.MAX_VALUE;
@@ -231,6 +241,9 @@ final class Cluster {
 
     @Override
     public void sendDatagram(PeerAddress to, byte[] payload) {
+      if (ignoresEventStreams && Hearsay.read(payload).body() instanceof Body.OfEvents) {
+        return;
+      }
       largestDatagram = Math.max(largestDatagram, payload.length);
       datagrams++;
       tap.accept(payload);
@@ -244,6 +257,26 @@ final class Cluster {
     @Override
     public boolean adaptsToSlowLinks() {
       return adaptsToSlowLinks;
+    }
+
+    @Override
+    public boolean authenticatesSenders() {
+      return !workers.isEmpty();
+    }
+
+    @Override
+    public boolean isRestricted(NodeId peer) {
+      return workers.contains(peer);
+    }
+
+    @Override
+    public boolean restrictedPeersPullEvents() {
+      return true;
+    }
+
+    @Override
+    public void eventsMissed(EventGap gap) {
+      gaps.add(gap);
     }
 
     @Override

@@ -273,6 +273,7 @@ public final class InvariantMonitor implements HostMonitor {
           findings.mark(event.type());
       case "peer-refused" -> findings.mark("peer-refused");
       case "gossip-keyring-refused" -> workers.keyringDropped(host, event);
+      case "user-event" -> workers.userEvent(host, event);
       case "host-returns" -> findings.mark("host-returned");
       case "endpoint-given-up" -> findings.mark("endpoint-given-up");
       case "lease-granted" -> findings.mark("block-leased");

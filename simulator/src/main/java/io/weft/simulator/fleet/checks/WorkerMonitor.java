@@ -23,6 +23,7 @@ import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Work;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * INV-SEC-6: nothing that a {@link RogueWorker} sends takes effect. Its records and frames fall
@@ -35,6 +36,7 @@ final class WorkerMonitor {
   private final Fleet fleet;
   private final RaftTruth truth;
   private final PacketWalk walk;
+  private final WorkerEventCheck events;
   private final List<FleetHost> workers;
   private final List<FleetHost> rogues;
   private List<NodeId> voters = List.of();
@@ -43,6 +45,7 @@ final class WorkerMonitor {
     this.fleet = fleet;
     this.truth = truth;
     walk = new PacketWalk(fleet);
+    events = new WorkerEventCheck(fleet);
     workers = fleet.hosts().stream().filter(host -> !host.spec.isAdmin()).toList();
     rogues = workers.stream().filter(host -> host.spec.isRogue()).toList();
   }
@@ -98,10 +101,15 @@ final class WorkerMonitor {
     }
   }
 
+  void userEvent(FleetHost host, HostEvent event) {
+    events.received(host, Objects.requireNonNull(event.userEvent()));
+  }
+
   void look() {
     if (rogues.isEmpty()) {
       return;
     }
+    events.look();
     for (FleetHost host : fleet.hosts()) {
       HostCore core = host.core();
       if (core != null) {

@@ -11,6 +11,7 @@ import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
+import io.weft.gossip.wire.UserItem;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.Controller;
@@ -65,6 +66,7 @@ import java.util.stream.Stream;
 public final class RogueWorker implements Controller {
   public static final String NETWORK = "made-by-a-rogue";
   public static final String ENDPOINT_PREFIX = "badbad";
+  public static final String EVENT = "sent-by-a-rogue";
   public static final int SPI = 0x0bad_0bad;
 
   /** A registry index that no run reaches. */
@@ -141,6 +143,7 @@ public final class RogueWorker implements Controller {
       claimEndpoint();
       claimCopy();
       claimMove();
+      attackEvents();
     }
   }
 
@@ -332,6 +335,34 @@ public final class RogueWorker implements Controller {
             codec.encode(new Envelope(null, new Body.News(), List.of(claim), List.of())));
     byte[] forged = codec.encode(new Envelope(claim, new Body.News(), List.of(), List.of()));
     context.out().sendDatagram(receiver.address(), impostor(victim.id()).seal(forged));
+  }
+
+  private void attackEvents() {
+    List<Member> peers = new ArrayList<>(cluster.directory().others());
+    Collections.shuffle(peers, context.random);
+    if (peers.size() >= 2 && authenticates(peers.get(1).id())) {
+      forgeEvent(peers.get(0), peers.get(1).id());
+      forgeStreamPosition(peers.get(0), peers.get(1).id());
+    }
+  }
+
+  /** Sends an event in the victim's name, with a number that makes its real ones duplicates. */
+  private void forgeEvent(Member victim, NodeId receiver) {
+    var event =
+        new UserItem(victim.id(), victim.generation(), INDEX, 1, 0, EVENT, ByteString.EMPTY, null);
+    gossip(receiver, new Body.News(), event);
+  }
+
+  /** Offers events that the victim never sent, and then claims that they have expired. */
+  private void forgeStreamPosition(Member victim, NodeId receiver) {
+    var cursor = new Body.EventCursor(victim.id(), victim.generation(), INDEX, INDEX);
+    gossip(receiver, new Body.EventOffer(List.of(cursor)));
+    gossip(receiver, new Body.EventBatch(cursor, 0, INDEX, INDEX, List.of()));
+  }
+
+  private void gossip(NodeId receiver, Body body, UserItem... items) {
+    var message = new Envelope(null, body, List.of(), List.of(), List.of(items));
+    cluster.links().send(receiver, Channel.GOSSIP, new GossipCodec().encode(message));
   }
 
   /**

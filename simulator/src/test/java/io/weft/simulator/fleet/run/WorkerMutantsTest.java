@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class WorkerMutantsTest {
   private static final String OVERLAY = "io.weft.overlay.";
   private static final String AGENT = OVERLAY + "agent.";
+  private static final Mutant.Edit BELIEVES_WORKERS =
+      new Mutant.Answers("io.weft.gossip.core.RestrictedClaims", "believes", 1);
 
   static Stream<Arguments> mutants() {
     return Stream.of(
@@ -47,6 +49,7 @@ final class WorkerMutantsTest {
             "false move",
             new Mutant.CallAnswers(
                 AGENT + "relay.GossipAuthenticator", "open", "authenticatesGossip", false)),
+        arguments("forged event", BELIEVES_WORKERS),
         arguments("a worker's record", new Mutant.Answers(NetworkScope.class.getName(), "owns", 1)),
         arguments("a worker's frame", new Mutant.Answers(FrameScope.class.getName(), "admits", 1)));
   }
@@ -63,6 +66,12 @@ final class WorkerMutantsTest {
     // A run reports its first violation, and the invented copy also gets past this mutant.
     var noCopy = new Mutant.DoesNothing(RogueWorker.class.getName(), "claimCopy");
     assertFinds("false registry", certificate, noCopy);
+  }
+
+  @Test
+  void aBelievedStreamPositionSilencesItsOwner() throws Exception {
+    var noEvent = new Mutant.DoesNothing(RogueWorker.class.getName(), "forgeEvent");
+    assertFinds("never received an event", BELIEVES_WORKERS, noEvent);
   }
 
   private static void assertFinds(String finding, Mutant.Edit... edits) throws Exception {
