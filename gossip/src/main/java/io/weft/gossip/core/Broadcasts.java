@@ -86,6 +86,10 @@ final class Broadcasts {
   private final TreeMap<Long, Deque<Retained>> retained = new TreeMap<>();
 
   private final TreeSet<Retained> queued = new TreeSet<>(LEAST_SENT_FIRST);
+
+  /** The owners' places in the round robin, by ID prefix; null before {@link #shareAmongOwners}. */
+  private @Nullable TreeMap<Long, Long> turns;
+
   private final Schedule schedule;
   private long clock;
   private long fired;
@@ -257,6 +261,27 @@ final class Broadcasts {
 
   void forget(NodeId owner) {
     seen.remove(idPrefix(owner));
+    if (turns != null) {
+      turns.remove(idPrefix(owner));
+    }
+  }
+
+  /** Makes owners take turns from now on, since a flood of new items would always be sent first. */
+  void shareAmongOwners() {
+    if (turns == null) {
+      turns = new TreeMap<>();
+    }
+  }
+
+  private Iterable<Retained> inSendingOrder() {
+    TreeMap<Long, Long> places = turns;
+    return places == null
+        ? queued
+        : queued.stream()
+            .sorted(
+                Comparator.<Retained, Boolean>comparing(k -> k.item.asking() == null)
+                    .thenComparingLong(k -> places.getOrDefault(idPrefix(k.item.owner()), 0L)))
+            .toList();
   }
 
   /**
@@ -286,7 +311,7 @@ final class Broadcasts {
     List<Retained> idle = new ArrayList<>();
     List<Retained> tooLarge = new ArrayList<>();
     int skipped = 0;
-    for (Retained item : queued) {
+    for (Retained item : inSendingOrder()) {
       if (sent.size() >= atMost || skipped >= MAX_SKIPPED) {
         break;
       }
@@ -311,6 +336,9 @@ final class Broadcasts {
       queued.remove(item);
       if (++item.transmits < limit) {
         queued.add(item);
+      }
+      if (turns != null) {
+        turns.put(idPrefix(item.item.owner()), ++order);
       }
     }
     if (!sent.isEmpty()) {

@@ -6,6 +6,7 @@ import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -39,7 +40,7 @@ final class EventHints {
   }
 
   /** Removes this round's hints, and groups them by the owner's ID prefix. */
-  TreeMap<Long, List<Held>> take(Step step) {
+  Map<Long, List<Held>> take(Step step) {
     TreeMap<Long, List<Held>> byOwner = new TreeMap<>();
     hints.values().stream()
         .flatMap(Set::stream)

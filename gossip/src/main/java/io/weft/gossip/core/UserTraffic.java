@@ -163,6 +163,9 @@ final class UserTraffic {
               item.generation(), owner.item.generation(), Body.Ping.mark(owner.id()))) {
         continue;
       }
+      if (step.out().isRestricted(owner.id())) {
+        broadcasts.shareAmongOwners();
+      }
       if (broadcasts.receive(item) == Broadcasts.Verdict.NEW
           && (item.asking() != null || events.admitGossiped(step, item))) {
         deliver(step, members.view(owner), item, "reported by " + sender.shortForm());

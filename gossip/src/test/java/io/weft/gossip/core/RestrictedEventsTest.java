@@ -234,6 +234,23 @@ class RestrictedEventsTest {
   }
 
   @Test
+  void aFloodOfTheRoguesQueriesStarvesNoOther() {
+    start(10);
+    var asking = new UserItem.Asking(5_000, List.of(0L), new TreeMap<>());
+    ByteString payload = ByteString.copyFrom(new byte[480]);
+    for (int i = 1; i <= 250; i++) {
+      var item = new UserItem(Cluster.id(ROGUE), GENERATION, i, 1, 0, "flood", payload, asking);
+      IntStream.rangeClosed(1, 10).forEach(to -> rogueSends(to, new Body.News(), item));
+      if (i == 50) {
+        query(SENDER);
+      }
+      cluster.seconds(0.02);
+    }
+
+    assertThat(cluster.nodes).allSatisfy(n -> assertThat(queries(n)).containsExactly("query"));
+  }
+
+  @Test
   void anEventThatOnlyTheAdminHasReachesEveryWorker() {
     start(60);
     for (int n = RECEIVER; n <= 60; n++) {
