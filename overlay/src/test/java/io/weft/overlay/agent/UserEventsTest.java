@@ -119,6 +119,28 @@ class UserEventsTest {
     }
   }
 
+  @Tag("ci")
+  @Test
+  void eventsAndQueriesCrossASparseMeshOfWorkers_INV_EVT_1() {
+    world.topology = new TopologyConfig(2, 10_000);
+    world.founded();
+    for (int number = 2; number <= 12; number++) {
+      world.joined(number, 1, Grant.WORKER);
+    }
+    world.run(80_000);
+
+    world.await(firing(1, "from-admin", 100)).granted();
+    world.await(firing(12, "from-worker", 100)).granted();
+
+    assertThat(asked(12, "ping", QueryFilter.ALL).responses()).hasSize(12);
+    world.run(2_000);
+    for (SimHost host : world.live()) {
+      assertThat(userEvents(host))
+          .extracting(UserEvent::name)
+          .containsExactlyInAnyOrder("from-admin", "from-worker");
+    }
+  }
+
   @Test
   void aHostThatReturnsTooLateReportsTheGap() {
     world.grown(3);
