@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * transmitted first; anti-entropy repairs losses. A member has at most one state update and one
  * record update queued, which bounds the queues.
  *
- * <p>The priority order is local records, members, other records, then {@link Broadcasts}.
+ * <p>The priority order is local records, batched accusations, members, other records, then {@link
+ * Broadcasts}.
  */
 final class Disseminator {
   /**
@@ -33,6 +34,7 @@ final class Disseminator {
   private final Broadcasts broadcasts;
   private final Schedule schedule;
   private final TransmitQueue<MemberItem> members = new TransmitQueue<>();
+  private final AccusationQueue accusations = new AccusationQueue();
 
   /** For each other owner, the version after which its records are new. */
   private final TransmitQueue<Long> relayed = new TransmitQueue<>();
@@ -57,7 +59,8 @@ final class Disseminator {
   }
 
   private void updateSchedule() {
-    schedule.updatesQueued = !(members.isEmpty() && relayed.isEmpty() && own.isEmpty());
+    schedule.updatesQueued =
+        !(members.isEmpty() && accusations.isEmpty() && relayed.isEmpty() && own.isEmpty());
   }
 
   private TransmitQueue<Long> recordsOf(NodeId owner) {
@@ -66,6 +69,15 @@ final class Disseminator {
 
   void member(MemberItem item) {
     members.put(item.id(), item);
+    if (config.detector().witnesses()) {
+      accusations.onUpdate(item);
+    }
+    updateSchedule();
+  }
+
+  /** See {@link AccusationQueue#repeatUnconfirmed}. */
+  void repeatUnconfirmedAccusations() {
+    accusations.repeatUnconfirmed();
     updateSchedule();
   }
 
@@ -80,6 +92,7 @@ final class Disseminator {
 
   void forget(NodeId subject) {
     members.remove(subject);
+    accusations.forget(subject);
     recordsOf(subject).remove(subject);
     updateSchedule();
   }
@@ -122,6 +135,7 @@ final class Disseminator {
     // Reserve half the message, so that frequent local writes cannot starve other updates.
     int reserved = members.isEmpty() && relayed.isEmpty() ? 0 : draft.remainingBytes() / 2;
     own.offer(limit, (subject, base) -> append(draft, receiver, subject, base, reserved));
+    accusations.fill(draft, receiver, limit);
     members.offer(limit, (subject, item) -> append(draft, receiver, subject, item));
     relayed.offer(
         backlogged ? 1 : limit, (subject, base) -> append(draft, receiver, subject, base, 0));

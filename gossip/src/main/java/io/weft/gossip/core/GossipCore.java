@@ -154,6 +154,7 @@ public final class GossipCore {
             members,
             leaves,
             new RestrictedClaims(members, hints, signatures),
+            new AccusationExpander(members, outbox),
             prober,
             reconnector,
             sync,
@@ -516,6 +517,9 @@ public final class GossipCore {
     members.local().ensureSigned(step);
     members.expireUnverified(step);
     reconnector.tick(step);
+    if (schedule.suspicionNanos != Long.MAX_VALUE) {
+      updates.repeatUnconfirmedAccusations();
+    }
     if (schedule.gone) {
       members.forgetDeparted(step);
     }

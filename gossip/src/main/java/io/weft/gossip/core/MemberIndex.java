@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -77,6 +78,24 @@ final class MemberIndex {
       }
     }
     return low;
+  }
+
+  /** The member whose ID starts with the first bits of the prefix; null unless exactly one does. */
+  @Nullable MemberEntry byPrefix(long prefix, int bits) {
+    List<MemberEntry> all = sorted();
+    int shift = Long.SIZE - bits;
+    long wanted = prefix >>> shift;
+    int low = 0;
+    for (int high = all.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (Long.compareUnsigned(all.get(middle).id().prefix() >>> shift, wanted) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    IntPredicate matches = i -> i < all.size() && all.get(i).id().prefix() >>> shift == wanted;
+    return matches.test(low) && !matches.test(low + 1) ? all.get(low) : null;
   }
 
   /** Sets the one listener, which sees each new or changed member that is present. */

@@ -1,6 +1,7 @@
 package io.weft.gossip.core;
 
 import com.google.protobuf.ByteString;
+import io.weft.gossip.wire.Accusation;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
@@ -33,6 +34,7 @@ final class MessageBuilder {
   private List<ByteString> deltas = List.of();
   private List<ByteString> users = List.of();
   private List<OwnerDigest> digests = List.of();
+  private List<Accusation> accusations = List.of();
 
   MessageBuilder(GossipCodec codec, @Nullable MemberItem sender, Body frame, int budgetBytes) {
     this.codec = codec;
@@ -68,6 +70,19 @@ final class MessageBuilder {
     if (add(item) || add(item.attested(null))) {
       first = item.id();
     }
+  }
+
+  /** Adds the accusation if that leaves {@code reservedBytes} free. */
+  boolean add(Accusation accusation, int reservedBytes) {
+    int size =
+        GossipCodec.sizeOf(accusation) + (accusations.isEmpty() ? GossipCodec.BATCH_BYTES : 0);
+    if (accusations.size() == Accusation.MAX_PER_MESSAGE
+        || size > remainingBytes() - reservedBytes) {
+      return false;
+    }
+    bytes += size;
+    accusations = with(accusations, accusation);
+    return true;
   }
 
   boolean add(OwnerDelta delta) {
@@ -153,7 +168,11 @@ final class MessageBuilder {
   }
 
   boolean isEmpty() {
-    return members.isEmpty() && deltas.isEmpty() && users.isEmpty() && digests.isEmpty();
+    return members.isEmpty()
+        && deltas.isEmpty()
+        && users.isEmpty()
+        && digests.isEmpty()
+        && accusations.isEmpty();
   }
 
   List<OwnerDigest> digests() {
@@ -161,7 +180,7 @@ final class MessageBuilder {
   }
 
   byte[] encode(Body body) {
-    byte[] encoded = codec.encode(sender, members, deltas, users, body);
+    byte[] encoded = codec.encode(sender, members, deltas, users, accusations, body);
     if (encoded.length > budgetBytes) {
       throw new IllegalStateException(
           "a message of " + encoded.length + " bytes exceeds its budget of " + budgetBytes);

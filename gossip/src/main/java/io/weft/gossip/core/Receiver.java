@@ -18,6 +18,7 @@ final class Receiver {
   private final Members members;
   private final DeferredLeaves leaves;
   private final RestrictedClaims restricted;
+  private final AccusationExpander accusations;
   private final Prober prober;
   private final Reconnector reconnector;
   private final AntiEntropy sync;
@@ -36,6 +37,7 @@ final class Receiver {
       Members members,
       DeferredLeaves leaves,
       RestrictedClaims restricted,
+      AccusationExpander accusations,
       Prober prober,
       Reconnector reconnector,
       AntiEntropy sync,
@@ -51,6 +53,7 @@ final class Receiver {
     this.members = members;
     this.leaves = leaves;
     this.restricted = restricted;
+    this.accusations = accusations;
     this.prober = prober;
     this.reconnector = reconnector;
     this.sync = sync;
@@ -150,6 +153,10 @@ final class Receiver {
       if (!other.id().equals(sender)) {
         merge(step, route, other, source, sender);
       }
+    }
+    if (entry != null && !leaving && !envelope.accusations().isEmpty()) {
+      accusations.expand(
+          step, entry, envelope.accusations(), claim -> merge(step, route, claim, source, sender));
     }
     List<NodeId> advanced = sync.applyDeltas(step, route, sender, envelope.deltas());
     if (!schedule.joined) {

@@ -11,13 +11,25 @@ import org.jspecify.annotations.Nullable;
  * @param members updates about other members, including the receiver
  * @param deltas record updates
  * @param users user events and queries
+ * @param accusations suspicions in compact form
  */
 public record Envelope(
     @Nullable MemberItem sender,
     Body body,
     List<MemberItem> members,
     List<OwnerDelta> deltas,
-    List<UserItem> users) {
+    List<UserItem> users,
+    List<Accusation> accusations) {
+
+  /** Creates an envelope without compact accusations. */
+  public Envelope(
+      @Nullable MemberItem sender,
+      Body body,
+      List<MemberItem> members,
+      List<OwnerDelta> deltas,
+      List<UserItem> users) {
+    this(sender, body, members, deltas, users, List.of());
+  }
 
   /** Creates an envelope without user events or queries. */
   public Envelope(
@@ -26,6 +38,7 @@ public record Envelope(
   }
 
   public Envelope {
+    accusations = List.copyOf(accusations);
     users = List.copyOf(users);
     members = List.copyOf(members);
     deltas = List.copyOf(deltas);

@@ -1,5 +1,6 @@
 package io.weft.gossip.wire;
 
+import static io.weft.gossip.wire.proto.Envelope.ACCUSATIONS_FIELD_NUMBER;
 import static io.weft.gossip.wire.proto.Envelope.DELTAS_FIELD_NUMBER;
 import static io.weft.gossip.wire.proto.Envelope.MEMBERS_FIELD_NUMBER;
 import static io.weft.gossip.wire.proto.Envelope.SENDER_FIELD_NUMBER;
@@ -10,6 +11,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import io.weft.gossip.wire.proto.Accusations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +42,9 @@ public final class GossipCodec {
 
   /** Bytes before the protobuf message. */
   public static final int HEADER_BYTES = 5;
+
+  /** Upper bound on a batch of accusations without its entries: five tags and lengths. */
+  public static final int BATCH_BYTES = 15;
 
   /** Upper bound on a nested message's tag and length. */
   private static final int NESTED_BYTES = 6;
@@ -82,7 +87,8 @@ public final class GossipCodec {
     envelope.members().forEach(m -> items.add(encode(m)));
     envelope.deltas().forEach(d -> changes.add(encode(d)));
     List<ByteString> users = envelope.users().stream().map(this::encode).toList();
-    return encode(envelope.sender(), items, changes, users, envelope.body());
+    return encode(
+        envelope.sender(), items, changes, users, envelope.accusations(), envelope.body());
   }
 
   /** Encodes a message from already encoded parts. */
@@ -91,6 +97,7 @@ public final class GossipCodec {
       List<ByteString> items,
       List<ByteString> changes,
       List<ByteString> users,
+      List<Accusation> accusations,
       Body body) {
     ByteString self = sender == null ? null : encode(sender);
     ToProto.Part part = ToProto.body(body);
@@ -103,6 +110,10 @@ public final class GossipCodec {
     }
     for (ByteString user : users) {
       length += sizeOf(user);
+    }
+    ByteString batch = accusations.isEmpty() ? null : AccusationCodec.encode(accusations);
+    if (batch != null) {
+      length += CodedOutputStream.computeBytesSize(ACCUSATIONS_FIELD_NUMBER, batch);
     }
     byte[] bytes = Arrays.copyOf(HEADER, HEADER_BYTES + length);
     try {
@@ -119,6 +130,9 @@ public final class GossipCodec {
       part.write(out);
       for (ByteString user : users) {
         out.writeBytes(USERS_FIELD_NUMBER, user);
+      }
+      if (batch != null) {
+        out.writeBytes(ACCUSATIONS_FIELD_NUMBER, batch);
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {
@@ -170,6 +184,7 @@ public final class GossipCodec {
     List<MemberItem> items = List.of();
     List<OwnerDelta> changes = List.of();
     List<UserItem> users = List.of();
+    List<Accusation> batch = null;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       int field = WireFormat.getTagWireType(tag) == NESTED ? WireFormat.getTagFieldNumber(tag) : 0;
       switch (field) {
@@ -188,6 +203,9 @@ public final class GossipCodec {
           users = users.isEmpty() ? new ArrayList<>() : users;
           users.add(FromProto.user(io.weft.gossip.wire.proto.UserItem.parseFrom(in.readBytes())));
         }
+        case ACCUSATIONS_FIELD_NUMBER -> {
+          batch = once(batch, AccusationCodec.decode(Accusations.parseFrom(nested(in, bytes))));
+        }
         default -> {
           Body read = FromProto.body(field, in);
           if (read != null) {
@@ -202,7 +220,7 @@ public final class GossipCodec {
     if (body == null || (whole && sender == null)) {
       throw new FromProto.BadFieldException();
     }
-    return new Envelope(sender, body, items, changes, users);
+    return new Envelope(sender, body, items, changes, users, batch == null ? List.of() : batch);
   }
 
   /** Rejects a duplicate field, which no valid sender writes. */
@@ -314,6 +332,11 @@ public final class GossipCodec {
   /** The bytes that an encoded item or delta adds to a message. */
   public static int sizeOf(ByteString encoded) {
     return CodedOutputStream.computeBytesSize(MEMBERS_FIELD_NUMBER, encoded);
+  }
+
+  /** The bytes that an accusation adds to a batch. */
+  public static int sizeOf(Accusation accusation) {
+    return AccusationCodec.sizeOf(accusation);
   }
 
   /** The bytes that a digest adds to a message. */

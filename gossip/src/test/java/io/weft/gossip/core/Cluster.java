@@ -54,6 +54,13 @@ final class Cluster {
   /** Is told of each datagram. */
   Consumer<byte[]> tap = payload -> {};
 
+  interface Rewriter {
+    byte[] rewrite(int from, int to, byte[] payload);
+  }
+
+  /** Changes each datagram before it is received. */
+  Rewriter inTransit = (from, to, payload) -> payload;
+
   Cluster(long seed) {
     random = new Random(seed);
     network = new MemoryNetwork(new Random(seed + 1));
@@ -328,9 +335,9 @@ final class Cluster {
 
     @Override
     public void datagram(PeerAddress from, byte[] payload) {
-      NodeId sender =
-          nodes.stream().filter(n -> n.address.equals(from)).findFirst().orElseThrow().id;
-      input(new GossipInput.DatagramReceived(relayed ? RELAYED : from, sender, payload));
+      Node sender = nodes.stream().filter(n -> n.address.equals(from)).findFirst().orElseThrow();
+      byte[] received = inTransit.rewrite(sender.number, number, payload);
+      input(new GossipInput.DatagramReceived(relayed ? RELAYED : from, sender.id, received));
     }
 
     @Override

@@ -30,7 +30,7 @@ class ProbeCodecTest {
   }
 
   private byte[] written(Body body) {
-    return codec.encode(null, List.of(), List.of(), List.of(), body);
+    return codec.encode(null, List.of(), List.of(), List.of(), List.of(), body);
   }
 
   private @Nullable Body read(byte[] envelope) {

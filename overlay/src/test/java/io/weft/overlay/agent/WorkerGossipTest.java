@@ -11,6 +11,7 @@ import io.weft.gossip.budget.WorkBudget;
 import io.weft.gossip.signing.RecordSigner;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.wire.Accusation;
 import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
@@ -180,6 +181,31 @@ class WorkerGossipTest {
     assertThat(victim.core().self().incarnation() - before.incarnation())
         .as("refutations of what the admin's probes carried")
         .isBetween(1L, 20L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true"})
+  void onlyAnAdminsBatchOfAccusationsMakesASuspect(boolean fromWorker, boolean namesSender) {
+    start(4);
+    SimHost other = world.joined(4, 1, Grant.ADMIN);
+    world.run(3_000);
+    SimHost sender = fromWorker ? worker : other;
+    List<Integer> accusers =
+        (namesSender ? List.of(other, admin, worker) : List.of(other, admin))
+            .stream().map(host -> Accusation.shortPrefix(host.id)).toList();
+    Member before = victim.core().self();
+    var batch =
+        List.of(
+            new Accusation(
+                victim.id.prefix(), before.generation(), before.incarnation(), accusers));
+    var message = new Envelope(null, new Body.News(), List.of(), List.of(), List.of(), batch);
+    world.network.sendBetween(sender, admin, Channel.GOSSIP, new GossipCodec().encode(message));
+    assertThat(world.clock.runUntil(() -> !nobodySuspected(), 1_000)).isEqualTo(!fromWorker);
+    world.run(1_000);
+    assertNobodySuspected();
+    assertThat(victim.core().self().incarnation())
+        .as("it refutes what the admin's probe carried")
+        .isEqualTo(before.incarnation() + 1);
   }
 
   @Test
