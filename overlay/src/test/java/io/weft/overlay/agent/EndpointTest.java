@@ -297,7 +297,6 @@ class EndpointTest {
     LocalEndpoint second = world.attached(1, "blue");
     assertThat(ip(second)).isNotEqualTo(ip(first));
     world.await(world.detaching(1, second.record().id())).granted();
-    world.get(1).crash();
     world.get(1).restart();
     world.until("the engine is back", () -> world.leader() != null);
     LocalEndpoint third = world.attached(1, "blue");
@@ -387,7 +386,6 @@ class EndpointTest {
   void endpointsSurviveACrashWithTheirAddresses() {
     network();
     LocalEndpoint endpoint = world.attached(1, "blue");
-    world.get(1).crash();
     world.get(1).restart();
     world.until("the engine is back", () -> world.leader() != null);
 

@@ -285,7 +285,6 @@ class FeedTest {
     world.submit(2, CreateNetwork.named("a"));
     world.run(ReplicationController.SAVE_AFTER_MILLIS);
     world.get(1).crash();
-    world.get(2).crash();
     world.get(2).restart();
     world.run(1_000);
     assertThat(world.get(2).core().registry().network("a")).isPresent();

@@ -184,7 +184,6 @@ class ForgedMembershipTest {
 
     world.joined(6, 1);
     world.until("a new host agrees", () -> allAgreeOn(voter));
-    voter.crash();
     voter.restart();
     world.until("it is alive after a restart", () -> allAgreeOn(voter));
   }
@@ -291,7 +290,6 @@ class ForgedMembershipTest {
     world.run(5_000);
     assertThat(linked(voter, world.get(3))).isTrue();
 
-    voter.crash();
     voter.restart();
     world.until("they link after a restart", () -> linked(voter, world.get(3)));
   }

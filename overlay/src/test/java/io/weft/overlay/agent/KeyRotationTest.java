@@ -235,7 +235,6 @@ class KeyRotationTest {
 
   private void restartAll() {
     for (SimHost host : world.live()) {
-      host.crash();
       host.restart();
     }
     world.until("there is a leader", () -> world.leader() != null);
@@ -321,7 +320,6 @@ class KeyRotationTest {
     rotated(1, 2);
     untilAllHoldOnly(2);
     plant(1, 4, world.get(4).core().registryIndex() + 1);
-    world.get(4).crash();
     world.get(4).restart();
     untilAllHoldOnly(2);
   }

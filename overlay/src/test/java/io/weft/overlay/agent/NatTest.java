@@ -102,7 +102,6 @@ class NatTest {
   void anOutageCountsOnlyOnceARestartedPeerHasKeys() {
     stayDown(5);
     world.network.filter = (_, _, channel, _) -> channel != Channel.TUNNEL;
-    world.get(3).crash();
     world.get(3).restart();
     world.run(2_000);
     stayDown(15);
@@ -193,7 +192,6 @@ class NatTest {
   void eitherEndRelearnsTheNatFromItsPeerAfterARestart(int host) {
     behindANat();
     world.run(5_000);
-    world.get(host).crash();
     world.get(host).restart();
 
     world.until(

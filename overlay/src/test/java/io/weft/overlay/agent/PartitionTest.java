@@ -198,7 +198,6 @@ class PartitionTest {
     world.grown(3);
     world.network.cut(2, 3);
     for (int number : List.of(2, 3)) {
-      world.get(number).crash();
       world.get(number).restart();
     }
     world.until(

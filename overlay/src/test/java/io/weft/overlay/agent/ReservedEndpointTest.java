@@ -81,7 +81,6 @@ class ReservedEndpointTest {
     LocalEndpoint first = world.await(world.attaching(2, web())).granted();
     world.network.cut(2);
     world.await(world.detaching(2, first.record().id())).granted();
-    world.get(2).crash();
     world.get(2).restart();
     world.run(ReservedAddresses.LOOK_MILLIS);
 
@@ -193,7 +192,6 @@ class ReservedEndpointTest {
   @Test
   void anEndpointKeepsItOverARestartOfItsAgent() {
     LocalEndpoint web = world.await(world.attaching(1, web())).granted();
-    world.get(1).crash();
     world.get(1).restart();
     world.until("the engine is back", () -> world.leader() != null);
     world.run(2 * ReservedAddresses.LOOK_MILLIS);

@@ -128,7 +128,6 @@ class ScopesTest {
     regrant(Grant.worker(new Scope(List.of("red"), Map.of(), List.of(), List.of())));
     assertThat(admin.plan.networks().getFirst().fdb()).isEmpty();
     assertThat(worker.problems()).contains("out-of-scope");
-    admin.crash();
     admin.restart();
     world.run(40_000);
     assertThat(admin.events).anyMatch(event -> event.cause().contains("MAC outside its scope"));

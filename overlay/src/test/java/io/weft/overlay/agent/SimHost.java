@@ -150,6 +150,9 @@ final class SimHost {
   }
 
   void start() {
+    if (isRunning()) {
+      throw new IllegalStateException("host " + number + " already runs; use restart()");
+    }
     generation++;
     starts++;
     events.clear();
@@ -240,7 +243,9 @@ final class SimHost {
     }
   }
 
+  /** Crashes the process if it is running, and starts a new one. */
   void restart() {
+    crash();
     start();
   }
 

@@ -201,7 +201,6 @@ class TunnelTest {
     SimHost two = world.get(2);
     world.get(4).crash();
     world.joinedAt(5, 1, world.get(4).address);
-    two.crash();
     two.restart();
 
     world.run(TakeoverController.TIMEOUT_MILLIS + TakeoverController.LOOK_MILLIS);
@@ -318,7 +317,6 @@ class TunnelTest {
     world.founded().joined(2, 1);
     bothKeyed();
     var before = tunnels(world.get(1)).getFirst().outbound();
-    world.get(2).crash();
     world.get(2).restart();
     bothKeyed();
     world.until(

@@ -170,7 +170,6 @@ class UpgradeTest {
       assertThat(host.engineFailure).contains("upgrade Weft");
       assertThat(host.core().registryIndex()).isEqualTo(index);
       host.engineFailure = null;
-      host.crash();
       host.restart();
     }
   }
@@ -208,7 +207,6 @@ class UpgradeTest {
     host.savedRegistry =
         new HostOptions.SavedRegistry(
             host.core().registryIndex(), Blob.of(forked.build().toByteArray()));
-    host.crash();
     host.restart();
     return host;
   }

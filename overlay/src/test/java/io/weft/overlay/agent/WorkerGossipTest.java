@@ -231,7 +231,6 @@ class WorkerGossipTest {
                     new Body.News(),
                     List.of(signed(item(victim.core().self(), MemberState.FAILED), victim.id)),
                     List.of()));
-    admin.crash();
     admin.restart();
     var _ =
         admin
@@ -419,7 +418,6 @@ class WorkerGossipTest {
       world.network.filter =
           (_, to, channel, bytes) -> to != 2 || channel != Channel.REGISTRY || host != worker;
       host.featureLevel = 4;
-      host.crash();
       host.restart();
       world.until("it is back", () -> agree(world.live()));
       assertNobodySuspected();

@@ -134,7 +134,6 @@ class WorkerPeersTest {
   @Test
   void aRollbackClaimRaisesAWarningAndStopsNothing() {
     worker.crash();
-    admin.crash();
     admin.restart();
     var claim =
         Hello.newBuilder().setSupportedLevel(FeatureLevel.SUPPORTED).setRegistryIndex(9_999);
