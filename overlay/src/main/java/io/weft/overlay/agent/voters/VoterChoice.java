@@ -32,7 +32,7 @@ final class VoterChoice {
     FIT,
     /** Suspect or recently failed: stays a voter, but is not promoted. */
     AWAY,
-    /** Failed long ago: replaced if possible. */
+    /** Failed long ago, or before its promotion: replaced if possible. */
     LOST,
     /** Votes until it is replaced. */
     LEAVING

@@ -158,9 +158,12 @@ public final class VoterController implements Controller {
       case FAILED -> {
         long graceMillis = replica.view().voterPolicy().replaceAfterMillis();
         boolean recent = liveness.awayNanos(host.id()) < graceMillis * HostContext.NANOS_PER_MILLI;
+        // The delay saves copying the log, which a host that was never promoted needs anyway.
+        boolean pending =
+            replica.view().wantedVoters().contains(host.id()) && !voters.votes(host.id());
         // A pinned voter is never replaced automatically.
         boolean pinned = replica.view().voterPolicy().pinned().contains(host.id());
-        yield recent || pinned ? Eligibility.AWAY : Eligibility.LOST;
+        yield (recent && !pending) || pinned ? Eligibility.AWAY : Eligibility.LOST;
       }
     };
   }
