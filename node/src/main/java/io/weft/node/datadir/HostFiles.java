@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * identity/       key.pem, cert.pem, ca.pem: who this host is
  * gossip-keys     the secrets of the gossip keyring
  * ca-key.wrapped  only on the host that founds the cluster, until it has
- * generation      the number of the last start
+ * generation      the number of the last start; generation.spares/ counts starts on a full disk
  * instance        where this directory was last used (docs/internals/identity.md)
  * underlay        the address and link of the last start
  * peers.json      where the other members were, under a checksum
@@ -86,6 +86,7 @@ public final class HostFiles {
           "gossip-keys",
           "ca-key.wrapped",
           "generation",
+          GenerationFile.SPARES,
           InstanceFile.NAME,
           PeerIdFile.ALIASED,
           PeerIdFile.DETOURED,
@@ -230,13 +231,11 @@ public final class HostFiles {
   /** Begins a new generation, see {@link Generations#next}. */
   public long nextGeneration(long wallMillis) throws IOException {
     GenerationFile file = new GenerationFile(generation());
-    long next = Generations.next(file.last(), wallMillis);
     if (ranBefore()) {
-      // The agent must start on a failed disk too. The clock then orders this start and the next.
-      pending.attempt("generation", () -> file.save(next));
-    } else {
-      file.save(next);
+      return file.next(wallMillis, pending);
     }
+    long next = Generations.next(0, wallMillis);
+    file.save(next);
     return next;
   }
 

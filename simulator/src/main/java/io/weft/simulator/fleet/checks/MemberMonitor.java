@@ -36,7 +36,7 @@ final class MemberMonitor {
 
   private final Set<Start> starts = new LinkedHashSet<>();
 
-  /** The highest generation in which each member started on a full disk. */
+  /** The highest generation in which each member started on a full disk, without a spare. */
   private final SortedMap<NodeId, Long> unsaved = new TreeMap<>();
 
   private final SortedMap<NodeId, Long> startedNanos = new TreeMap<>();
@@ -56,7 +56,7 @@ final class MemberMonitor {
       fleet.findings().violated("INV-SYN-1", host, "started twice in generation " + generation);
     }
     startedNanos.put(host.identity(), fleet.world().nowNanos());
-    if (!host.disk().hasSpace()) {
+    if (!host.disk().hasSpace() && host.disk().lastGeneration() < generation) {
       unsaved.merge(host.identity(), generation, Math::max);
     }
   }

@@ -128,7 +128,7 @@ final class DiskCopies {
         new StartCheck(
                 image.instance,
                 new Placement("copy", "copy", address),
-                image.generation,
+                image.lastGeneration(),
                 fleet.hosts().size() > 1)
             .decide(sightings(host), waitedMillis, host.wallMillis());
     if (verdict instanceof StartCheck.Retry) {

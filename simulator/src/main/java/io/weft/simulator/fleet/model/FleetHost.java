@@ -271,7 +271,7 @@ public final class FleetHost implements Machine {
       return;
     }
     machineOff = false;
-    if (!disk.hasSpace() && disk.generation == 0) {
+    if (!disk.hasSpace() && disk.lastGeneration() == 0) {
       phase = Phase.DOWN;
       supervise();
       return;

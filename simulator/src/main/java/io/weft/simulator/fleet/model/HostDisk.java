@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.model;
 
+import io.weft.overlay.agent.control.Generations;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
 import io.weft.overlay.agent.control.KnownPeer;
@@ -21,12 +22,12 @@ public final class HostDisk {
   static final String FULL = "no space left on the disk";
 
   public Identities.@Nullable Made identity;
-  public long generation;
+  private long generation;
+  private int usedSpares;
 
-  /**
-   * The running process's generation. It is ahead of {@link #generation} after a start on a full
-   * disk, until the next save.
-   */
+  /** The generation that the running process could not save yet; 0 for none. */
+  private long unsavedGeneration;
+
   long runningGeneration;
 
   public Instance instance = Instance.UNKNOWN;
@@ -68,6 +69,31 @@ public final class HostDisk {
 
   private long recoveryEpoch;
 
+  /** The generation of the last start that left a record; 0 for none. */
+  public long lastGeneration() {
+    return Generations.spare(generation, usedSpares);
+  }
+
+  /** Chooses a start's generation. A full disk refuses every write, but lets a spare be deleted. */
+  void beginGeneration(long wallMillis) {
+    runningGeneration = Generations.next(lastGeneration(), wallMillis);
+    unsavedGeneration = runningGeneration;
+    if (hasSpace()) {
+      saveGeneration();
+    } else if (usedSpares < Generations.SPARES) {
+      usedSpares++;
+      runningGeneration = lastGeneration();
+    }
+  }
+
+  void saveGeneration() {
+    if (unsavedGeneration != 0) {
+      generation = unsavedGeneration;
+      unsavedGeneration = 0;
+      usedSpares = 0;
+    }
+  }
+
   long recoveryEpoch() {
     return recoveryEpoch;
   }
@@ -101,6 +127,7 @@ public final class HostDisk {
     identity = other.identity;
     instance = other.instance;
     generation = other.generation;
+    usedSpares = other.usedSpares;
     local = other.local;
     registry = other.registry;
     peers = other.peers;
@@ -120,6 +147,7 @@ public final class HostDisk {
     rottenEndpoints = false;
     identity = null;
     generation = 0;
+    usedSpares = 0;
     local = LocalState.NONE;
     registry = null;
     peers = null;

@@ -2,7 +2,6 @@ package io.weft.simulator.fleet.model;
 
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.overlay.agent.HostCore;
-import io.weft.overlay.agent.control.Generations;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.hosts.LeaveController;
 import io.weft.overlay.consensus.EpochEngine;
@@ -67,11 +66,8 @@ final class HostStart {
 
   /** Starts a new generation. A host that has seen its cluster must never bootstrap another. */
   void countGeneration() {
-    disk.ranBefore = disk.generation != 0;
-    disk.runningGeneration = Generations.next(disk.generation, host.wallMillis());
-    if (disk.hasSpace()) {
-      disk.generation = disk.runningGeneration;
-    }
+    disk.ranBefore = disk.lastGeneration() != 0;
+    disk.beginGeneration(host.wallMillis());
     if (disk.registry != null || disk.peers != null) {
       disk.wrappedCaKey = null;
     }

@@ -231,7 +231,7 @@ final class SimulatedEffects implements HostEffects {
     if (!host.disk().written()) {
       throw new UncheckedIOException(HostDisk.FULL, new IOException(HostDisk.FULL));
     }
-    host.disk().generation = host.disk().runningGeneration;
+    host.disk().saveGeneration();
     host.disk().local = state;
     host.environment().monitor().endpointsChanged();
   }
