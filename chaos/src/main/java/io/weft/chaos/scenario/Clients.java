@@ -91,6 +91,8 @@ final class Clients implements AutoCloseable {
       case Work.Churn w -> churn(w);
       case Work.Traffic w -> conversations.add(talk(w.network()));
       case Work.RotateGossipKey _ -> attempt(MAX_TRIES, () -> any().rotateGossipKey());
+      case Work.RotateTunnelKeys w when w.viaRegistry() ->
+          attempt(MAX_TRIES, () -> any().beginTunnelEpoch());
       case Work.RotateTunnelKeys _ ->
           lab.running()
               .forEach(host -> spawn(() -> attempt(1, () -> client(host).rotateTunnelKeys())));

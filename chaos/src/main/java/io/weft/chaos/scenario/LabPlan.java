@@ -120,6 +120,8 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
         case FeatureWork step ->
             omissions.add(
                 new Comparison.Omission("workload " + step.key(), "use --workload features"));
+        case Work.Attach attach when attach.ip() != null ->
+            omissions.add(new Comparison.Omission("attach with ip", "run it with 'weft sim run'"));
         case Work.Attach attach when attach.dns() || !attach.labels().isEmpty() -> {
           omissions.add(
               new Comparison.Omission("attach labels and dns", "use --workload features"));

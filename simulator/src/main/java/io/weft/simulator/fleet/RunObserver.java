@@ -55,6 +55,9 @@ public interface RunObserver {
   /** Whether a host acts as the Raft leader; may repeat. A host that stops reports nothing. */
   default void leadership(long atNanos, int host, long term, boolean leads) {}
 
+  /** An encoded registry command, at its first commit. */
+  default void committed(byte[] command) {}
+
   /** The outcome of a client's registry write that began at {@code atNanos}. */
   default void write(long atNanos, int host, long tookNanos, boolean completed) {}
 

@@ -1,7 +1,9 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.BitRate;
 import io.weft.overlay.input.YamlNode;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.PortRange;
@@ -20,34 +22,30 @@ import java.util.stream.Stream;
 final class FeatureParser {
   private static final SortedMap<String, List<String>> KEYS =
       new TreeMap<>(
-          Map.of(
-              "createService",
-              List.of(
-                  "name",
-                  "network",
-                  "select",
-                  "algorithm",
-                  "healthInterval",
-                  "maxFails",
-                  "ejectTime"),
-              "removeService",
-              List.of("name", "network"),
-              "splitService",
-              List.of("name", "network", "split"),
-              "failBackends",
-              List.of("network", "hosts"),
-              "applyPolicy",
-              List.of("name", "network", "select", "allow", "egress"),
-              "removePolicy",
-              List.of("name", "network"),
-              "resolve",
-              List.of("network", "select", "name", "subnet", "count"),
-              "flushRuleset",
-              List.of("network"),
-              "advertiseRoute",
-              List.of("network", "subnet", "hosts", "metric"),
-              "withdrawRoute",
-              List.of("network", "subnet", "hosts")));
+          Map.ofEntries(
+              Map.entry(
+                  "createService",
+                  List.of(
+                      "name",
+                      "network",
+                      "select",
+                      "algorithm",
+                      "healthInterval",
+                      "maxFails",
+                      "ejectTime")),
+              Map.entry("removeService", List.of("name", "network")),
+              Map.entry("splitService", List.of("name", "network", "split")),
+              Map.entry("failBackends", List.of("network", "hosts")),
+              Map.entry("applyPolicy", List.of("name", "network", "select", "allow", "egress")),
+              Map.entry("removePolicy", List.of("name", "network")),
+              Map.entry("resolve", List.of("network", "select", "name", "subnet", "count")),
+              Map.entry("flushRuleset", List.of("network")),
+              Map.entry("advertiseRoute", List.of("network", "subnet", "hosts", "metric")),
+              Map.entry("withdrawRoute", List.of("network", "subnet", "hosts")),
+              Map.entry("drainBackends", List.of("name", "network", "hosts")),
+              Map.entry("dnsRecord", List.of("network", "name", "action", "addresses")),
+              Map.entry("limitBandwidth", List.of("network", "ingress", "egress")),
+              Map.entry("declareRoute", List.of("network", "subnet", "hosts", "prune"))));
   static final List<String> KINDS = List.copyOf(KEYS.keySet());
 
   private static final int MAX_SELECTOR_LENGTH = 1_024;
@@ -65,6 +63,7 @@ final class FeatureParser {
   private static final Shape<String> HOSTNAME =
       new Shape<>(
           "a name such as example.com", text -> domain(text).filter(name -> !name.startsWith("*")));
+  private static final Shape<Long> RATE = new Shape<>(BitRate.EXPECTED, BitRate::read);
 
   private final Shape<Integer> host;
   private final long durationMillis;
@@ -99,6 +98,15 @@ final class FeatureParser {
                   step.value("until", Shape.duration(at, durationMillis), durationMillis),
                   network,
                   hosts(body));
+          case "drainBackends" ->
+              new FeatureWork.DrainBackends(at, name(body), network, hosts(body));
+          case "dnsRecord" -> dnsRecord(at, network, body);
+          case "limitBandwidth" ->
+              new FeatureWork.LimitBandwidth(
+                  at, network, body.value("ingress", RATE, 0L), body.value("egress", RATE, 0L));
+          case "declareRoute" ->
+              new FeatureWork.DeclareRoute(
+                  at, network, subnet(body), hosts(body), body.value("prune", Shape.FLAG, false));
           case "applyPolicy" -> policy(at, network, body);
           case "removePolicy" -> new FeatureWork.RemovePolicy(at, name(body), network);
           case "resolve" ->
@@ -162,6 +170,16 @@ final class FeatureParser {
                 "healthInterval", Shape.duration(100, HOUR_MILLIS), defaults.intervalMillis()),
             body.value("maxFails", Shape.whole(1, 100), defaults.maxFails()),
             body.value("ejectTime", Shape.duration(0, 24 * HOUR_MILLIS), defaults.ejectMillis())));
+  }
+
+  private static FeatureWork dnsRecord(long at, String network, Section body) {
+    String action = body.value("action", Shape.choice(FeatureWork.DnsRecord.ACTIONS), "set");
+    List<String> addresses =
+        action.equals("remove")
+            ? body.values("addresses", Shape.ADDRESS)
+            : body.requiredValues("addresses", Shape.ADDRESS);
+    return new FeatureWork.DnsRecord(
+        at, network, body.required("name", HOSTNAME, "?"), action, List.copyOf(addresses));
   }
 
   private static FeatureWork policy(long at, String network, Section body) {
@@ -239,8 +257,13 @@ final class FeatureParser {
             && Math.max(entry.key().length(), value.text().length()) <= RecordLimits.MAX_TEXT) {
           labels.put(entry.key(), value.text());
         }
-        if (entry.key().startsWith("weft.")) {
-          fields.wrong(key, "labels that begin with 'weft.' are not simulated; use another key");
+        if (WeftLabels.BANDWIDTH.contains(entry.key())) {
+          if (BitRate.read(labels.getOrDefault(entry.key(), "")).isEmpty()) {
+            fields.wrong(key, entry.key() + " must be " + BitRate.EXPECTED);
+          }
+        } else if (entry.key().startsWith("weft.")) {
+          fields.wrong(
+              key, "'weft.' labels other than bandwidth limits are not simulated; use another key");
         }
       }
       // The simulator may add one label of its own.

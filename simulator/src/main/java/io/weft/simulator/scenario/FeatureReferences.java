@@ -23,12 +23,8 @@ public final class FeatureReferences {
         workload.stream()
             .filter(w -> w instanceof FeatureWork f && f.network().equals(step.network()));
     return switch (step) {
-      case FeatureWork.RemoveService remove ->
-          require(
-              siblings.anyMatch(
-                  w -> w instanceof Work.CreateService s && s.name().equals(remove.name())),
-              "createService",
-              remove.name());
+      case FeatureWork.RemoveService remove -> requireService(remove.name(), siblings);
+      case FeatureWork.DrainBackends drain -> requireService(drain.name(), siblings);
       case FeatureWork.SplitService split -> splitDefect(split, siblings);
       case FeatureWork.RemovePolicy remove ->
           require(
@@ -49,20 +45,30 @@ public final class FeatureReferences {
                           && r.subnet().equals(remove.subnet())),
               "advertiseRoute",
               remove.subnet());
-      case FeatureWork.AdvertiseRoute route ->
-          workload.stream()
-              .flatMap(FeatureReferences::subnets)
-              .filter(
-                  subnet ->
-                      IpPrefix.parseSubnet(subnet).overlaps(IpPrefix.parseSubnet(route.subnet())))
-              .findFirst()
-              .map(
-                  subnet ->
-                      "%s overlaps the network %s; advertise a subnet outside it"
-                          .formatted(route.subnet(), subnet));
+      case FeatureWork.AdvertiseRoute route -> overlap(route.subnet(), workload);
+      case FeatureWork.DeclareRoute route -> overlap(route.subnet(), workload);
       case Work.CreateService _, FeatureWork.ApplyPolicy _, FeatureWork.FailBackends _ ->
           Optional.empty();
+      case FeatureWork.DnsRecord _, FeatureWork.LimitBandwidth _ -> Optional.empty();
     };
+  }
+
+  private static Optional<String> requireService(String name, Stream<Work> siblings) {
+    return require(
+        siblings.anyMatch(w -> w instanceof Work.CreateService s && s.name().equals(name)),
+        "createService",
+        name);
+  }
+
+  private static Optional<String> overlap(String routed, List<Work> workload) {
+    return workload.stream()
+        .flatMap(FeatureReferences::subnets)
+        .filter(subnet -> IpPrefix.parseSubnet(subnet).overlaps(IpPrefix.parseSubnet(routed)))
+        .findFirst()
+        .map(
+            subnet ->
+                "%s overlaps the network %s; advertise a subnet outside it"
+                    .formatted(routed, subnet));
   }
 
   private static Optional<String> splitDefect(

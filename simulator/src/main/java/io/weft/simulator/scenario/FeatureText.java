@@ -1,5 +1,6 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.input.BitRate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,17 @@ final class FeatureText {
       case FeatureWork.SplitService w ->
           name(w.name()) + ", split: " + ScenarioWriter.quoted(w.split());
       case FeatureWork.FailBackends w -> "hosts: " + w.hosts();
+      case FeatureWork.DrainBackends w -> name(w.name()) + ", hosts: " + w.hosts();
+      case FeatureWork.DnsRecord w ->
+          name(w.name())
+              + ", action: "
+              + w.action()
+              + (w.addresses().isEmpty() ? "" : ", addresses: " + w.addresses());
+      case FeatureWork.LimitBandwidth w ->
+          "ingress: %s, egress: %s".formatted(BitRate.text(w.ingress()), BitRate.text(w.egress()));
+      case FeatureWork.DeclareRoute w ->
+          "subnet: %s, hosts: %s%s"
+              .formatted(w.subnet(), w.hosts(), w.prune() ? ", prune: true" : "");
       case FeatureWork.ApplyPolicy w ->
           name(w.name())
               + select(w.select())

@@ -4,12 +4,16 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A workload step for the services, policies or subnet routes of one network. */
+/** A workload step for the services, policies, DNS records, limits or routes of one network. */
 public sealed interface FeatureWork extends Work
     permits Work.CreateService,
         FeatureWork.RemoveService,
         FeatureWork.SplitService,
         FeatureWork.FailBackends,
+        FeatureWork.DrainBackends,
+        FeatureWork.DnsRecord,
+        FeatureWork.LimitBandwidth,
+        FeatureWork.DeclareRoute,
         FeatureWork.ApplyPolicy,
         FeatureWork.RemovePolicy,
         FeatureWork.Resolve,
@@ -33,6 +37,31 @@ public sealed interface FeatureWork extends Work
 
   /** The endpoints on these hosts fail health checks and refuse their services' clients. */
   record FailBackends(long atMillis, long untilMillis, String network, List<Integer> hosts)
+      implements FeatureWork {}
+
+  /** Drains the backends that a service has on these hosts at that time. */
+  record DrainBackends(long atMillis, String name, String network, List<Integer> hosts)
+      implements FeatureWork {}
+
+  /**
+   * Changes the custom A records of a name.
+   *
+   * @param action add, set or remove; or apply, which sets them as {@code weft apply} does
+   * @param addresses empty only to remove them all
+   */
+  record DnsRecord(
+      long atMillis, String network, String name, String action, List<String> addresses)
+      implements FeatureWork {
+    public static final List<String> ACTIONS = List.of("add", "set", "remove", "apply");
+  }
+
+  /** Sets the network's default limits, in bits per second; 0 for none. */
+  record LimitBandwidth(long atMillis, String network, long ingress, long egress)
+      implements FeatureWork {}
+
+  /** A manifest declares that each of the hosts advertises a subnet, or prunes that route. */
+  record DeclareRoute(
+      long atMillis, String network, String subnet, List<Integer> hosts, boolean prune)
       implements FeatureWork {}
 
   /** Creates or replaces a policy. It isolates the directions whose rules are not null. */

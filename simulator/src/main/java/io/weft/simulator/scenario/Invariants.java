@@ -38,6 +38,7 @@ public final class Invariants {
           new Invariant("INV-NET-5", "No frame crosses from one network to another."),
           new Invariant("INV-NET-6", "Hosts connected through willing relays can exchange frames."),
           new Invariant("INV-NET-7", "No frame loops between relays."),
+          new Invariant("INV-NET-8", "Bandwidth limits follow labels and the network's defaults."),
           new Invariant("INV-SEC-1", "No overlay frame is sent or accepted in plaintext."),
           new Invariant("INV-SEC-2", "No key and nonce pair is used twice."),
           new Invariant(

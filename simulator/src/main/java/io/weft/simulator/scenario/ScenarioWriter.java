@@ -225,16 +225,18 @@ final class ScenarioWriter {
                   Shape.millis(w.replaceAfterMillis()));
       case Work.Traffic w -> "{%s, traffic: {network: %s}}".formatted(at, quoted(w.network()));
       case Work.RotateGossipKey _ -> "{%s, rotateGossipKey: {}}".formatted(at);
-      case Work.RotateTunnelKeys _ -> "{%s, rotateTunnelKeys: {}}".formatted(at);
+      case Work.RotateTunnelKeys w ->
+          "{%s, rotateTunnelKeys: {%s}}".formatted(at, w.viaRegistry() ? "viaRegistry: true" : "");
       case Work.Attach w ->
-          "{%s, attach: {network: %s, perHost: %d%s%s%s}}"
+          "{%s, attach: {network: %s, perHost: %d%s%s%s%s}}"
               .formatted(
                   at,
                   quoted(w.network()),
                   w.perHost(),
                   w.hosts().isEmpty() ? "" : ", hosts: " + w.hosts(),
                   w.labels().isEmpty() ? "" : ", labels: " + pairs(w.labels()),
-                  w.dns() ? ", dns: true" : "");
+                  w.dns() ? ", dns: true" : "",
+                  w.ip() == null ? "" : ", ip: " + w.ip());
       case Work.Contend w ->
           "{%s, every: %s, until: %s, contend: {networks: %d, users: %d%s}}"
               .formatted(

@@ -27,7 +27,14 @@ public final class Scenarios {
   private static final String SUFFIX = ".yaml";
   private static final Map<String, LongFunction<Scenario>> GENERATORS =
       Map.of(
-          RANDOM, Swarm::of, VoterChurn.NAME, VoterChurn::of, RestartChurn.NAME, RestartChurn::of);
+          RANDOM,
+          Swarm::of,
+          VoterChurn.NAME,
+          VoterChurn::of,
+          RestartChurn.NAME,
+          RestartChurn::of,
+          Operations.NAME,
+          Operations::of);
 
   /** A built-in scenario. */
   public record Named(String name, String description) {}
@@ -108,6 +115,10 @@ public final class Scenarios {
         new Named(
             RestartChurn.NAME,
             "Generated from the seed: repeated restarts on full or slow disks."));
+    all.add(
+        new Named(
+            Operations.NAME,
+            "Generated from the seed: restores, moves, upgrades, expiry and other rare operations."));
     all.add(
         new Named(
             RANDOM,

@@ -60,7 +60,8 @@ final class Swarm {
   static Scenario of(long seed) {
     Scenario flat =
         withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed)));
-    return SwarmSlowdowns.addTo(SwarmWorkers.addTo(SwarmFeatures.addTo(SwarmTopology.addTo(flat))));
+    Scenario featured = SwarmWorkers.addTo(SwarmFeatures.addTo(SwarmTopology.addTo(flat)));
+    return SwarmSlowdowns.addTo(SwarmChanges.addTo(featured, flat.durationMillis()));
   }
 
   /**

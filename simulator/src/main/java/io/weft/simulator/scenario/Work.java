@@ -42,6 +42,7 @@ public sealed interface Work
    *
    * @param hosts empty for all hosts
    * @param dns whether they use the resolver
+   * @param ip the address that the only endpoint requests, or null for any
    */
   record Attach(
       long atMillis,
@@ -49,8 +50,20 @@ public sealed interface Work
       int perHost,
       List<Integer> hosts,
       SortedMap<String, String> labels,
-      boolean dns)
+      boolean dns,
+      @Nullable String ip)
       implements Work {
+    /** With any addresses. */
+    public Attach(
+        long atMillis,
+        String network,
+        int perHost,
+        List<Integer> hosts,
+        SortedMap<String, String> labels,
+        boolean dns) {
+      this(atMillis, network, perHost, hosts, labels, dns, null);
+    }
+
     /** Without labels or a resolver. */
     public Attach(long atMillis, String network, int perHost, List<Integer> hosts) {
       this(atMillis, network, perHost, hosts, Collections.emptySortedMap(), false);
@@ -58,7 +71,7 @@ public sealed interface Work
 
     /** Returns a copy with another count and hosts. */
     public Attach placed(int each, List<Integer> where) {
-      return new Attach(atMillis, network, each, where, labels, dns);
+      return new Attach(atMillis, network, each, where, labels, dns, ip);
     }
 
     /** Copies the list. */
@@ -204,8 +217,17 @@ public sealed interface Work
   /** Rotates the gossip key. */
   record RotateGossipKey(long atMillis) implements Work {}
 
-  /** Rekeys all tunnels at once. */
-  record RotateTunnelKeys(long atMillis) implements Work {}
+  /**
+   * Rekeys all tunnels at once.
+   *
+   * @param viaRegistry with one registry command, instead of a request to each agent
+   */
+  record RotateTunnelKeys(long atMillis, boolean viaRegistry) implements Work {
+    /** With a request to each agent. */
+    public RotateTunnelKeys(long atMillis) {
+      this(atMillis, false);
+    }
+  }
 
   /** Removes a network, which is refused while it has endpoints. */
   record RemoveNetwork(long atMillis, String name) implements Work {}

@@ -156,8 +156,9 @@ final class WorkParser {
             yield new Work.RotateGossipKey(fields.required("at", time, 0L));
           }
           case "rotateTunnelKeys" -> {
-            Section.open(body, fields.at(kind), problems, List.of());
-            yield new Work.RotateTunnelKeys(fields.required("at", time, 0L));
+            Section rotate = Section.open(body, fields.at(kind), problems, List.of("viaRegistry"));
+            yield new Work.RotateTunnelKeys(
+                fields.required("at", time, 0L), rotate.value("viaRegistry", Shape.FLAG, false));
           }
           default -> {
             Section remove = Section.open(body, fields.at(kind), problems, List.of("name"));
@@ -207,15 +208,20 @@ final class WorkParser {
             body,
             fields.at("attach"),
             problems,
-            List.of("network", "perHost", "hosts", "labels", "dns"));
+            List.of("network", "perHost", "hosts", "labels", "dns", "ip"));
     List<Integer> hosts = attach.has("hosts") ? attach.requiredValues("hosts", host) : List.of();
+    int perHost = attach.value("perHost", Shape.whole(1, MAX_PER_HOST), 1);
+    if (attach.has("ip") && hosts.size() * perHost != 1) {
+      attach.wrong("ip", "is for one endpoint; list one host in 'hosts', and omit 'perHost'");
+    }
     return new Work.Attach(
         fields.required("at", time, 0L),
         attach.required("network", known(), "?"),
-        attach.value("perHost", Shape.whole(1, MAX_PER_HOST), 1),
+        perHost,
         hosts,
         FeatureParser.labels(attach, "labels"),
-        attach.value("dns", Shape.FLAG, false));
+        attach.value("dns", Shape.FLAG, false),
+        attach.has("ip") ? attach.required("ip", Shape.ADDRESS, "?") : null);
   }
 
   private Work voters(Section fields, YamlNode body) {

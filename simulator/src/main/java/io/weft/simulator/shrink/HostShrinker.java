@@ -59,6 +59,17 @@ final class HostShrinker {
               .map(
                   hosts ->
                       new FeatureWork.WithdrawRoute(w.atMillis(), w.network(), w.subnet(), hosts));
+      case FeatureWork.DrainBackends w ->
+          some(w.hosts(), kept)
+              .map(
+                  hosts ->
+                      new FeatureWork.DrainBackends(w.atMillis(), w.name(), w.network(), hosts));
+      case FeatureWork.DeclareRoute w ->
+          some(w.hosts(), kept)
+              .map(
+                  hosts ->
+                      new FeatureWork.DeclareRoute(
+                          w.atMillis(), w.network(), w.subnet(), hosts, w.prune()));
       case Work.RemoveHost w when !kept.contains(w.host()) -> Optional.empty();
       case Work.SetVoters w when !kept.containsAll(w.hosts()) -> Optional.empty();
       default -> Optional.of(work);

@@ -64,6 +64,12 @@ final class FeatureFormatTest {
       applyPolicy: {name: p, network: blue, select: {}, egress: [{domain: null}]} | a domain such as
       applyPolicy: {name: p, network: blue, select: {}, egress: [{private: [10.0.0.0/8]}]} | only valid with
       resolve: {network: blue, name: a.example, subnet: 192.0.2.0/24} | no applyPolicy step
+      drainBackends: {name: web, network: blue, hosts: [1]} | no createService step
+      attach: {network: blue, ip: 10.32.0.9} | is for one endpoint
+      dnsRecord: {network: blue, name: a.example} | is missing
+      limitBandwidth: {network: blue, egress: fast} | a rate from
+      attach: {network: blue, labels: {weft.egress-bandwidth: 1mb}} | a rate from
+      declareRoute: {network: blue, subnet: 10.32.1.0/24, hosts: [1]} | overlaps the network
       removePolicy: {name: p, network: blue} | no applyPolicy step
       attach: {network: blue, labels: {weft.weight: 0}} | not simulated
       createService: {name: web, network: blue, maxFails: 0} | from 1 to 100

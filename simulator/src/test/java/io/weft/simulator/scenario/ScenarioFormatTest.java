@@ -49,7 +49,11 @@ class ScenarioFormatTest {
   void a_random_scenario_reads_back_as_the_same(Inputs inputs) {
     long seed = inputs.get("seed", Gen.longs());
     for (Scenario scenario :
-        List.of(Scenarios.random(seed), VoterChurn.of(seed), RestartChurn.of(seed))) {
+        List.of(
+            Scenarios.random(seed),
+            VoterChurn.of(seed),
+            RestartChurn.of(seed),
+            Operations.of(seed))) {
       assertThat(valid(Scenarios.write(scenario))).isEqualTo(scenario);
     }
   }
@@ -255,7 +259,7 @@ class ScenarioFormatTest {
         Files.newDirectoryStream(Path.of(index.toURI()).resolveSibling(""), "*.yaml")) {
       files.forEach(f -> names.add(f.getFileName().toString().replace(".yaml", "")));
     }
-    names.addAll(List.of(Scenarios.RANDOM, VoterChurn.NAME, RestartChurn.NAME));
+    names.addAll(List.of(Scenarios.RANDOM, VoterChurn.NAME, RestartChurn.NAME, Operations.NAME));
     assertThat(Scenarios.library().stream().map(Scenarios.Named::name))
         .containsExactlyInAnyOrderElementsOf(names);
   }

@@ -2,7 +2,9 @@ package io.weft.simulator.fleet.checks;
 
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.names.NameController;
+import io.weft.overlay.dns.CustomNames;
 import io.weft.overlay.dns.Lookup;
+import io.weft.overlay.dns.Preferences;
 import io.weft.overlay.dns.QueryType;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.dns.ZoneRecord;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Checks DNS zones that are maintained as an agent's are: rebuilt when the revision changes. */
@@ -72,6 +75,53 @@ final class DnsChecker {
       }
     }
     return true;
+  }
+
+  /**
+   * INV-DNS-1 for custom records, on a host that reaches a quorum and has a client of the resolver.
+   * Returns whether a name resolved as requested.
+   */
+  boolean checkCustom(Viewpoint view, RequestedSettings requested, Consumer<Lapse> lapses) {
+    List<String> networks =
+        view.containers().stream()
+            .filter(c -> view.quorum() && c.host == view.host() && c.order.options().dns())
+            .map(c -> c.order.network())
+            .distinct()
+            .toList();
+    boolean served = false;
+    for (String network : networks) {
+      for (var due : requested.records(network).entrySet()) {
+        Set<String> actual = resolveCustom(view, network, due.getKey());
+        if (actual.equals(due.getValue())) {
+          served |= !actual.isEmpty();
+        } else {
+          lapses.accept(
+              new Lapse(
+                  "INV-DNS-1",
+                  view.host(),
+                  List.of(network, due.getKey(), List.copyOf(due.getValue())),
+                  "%s resolves to %s instead of %s"
+                      .formatted(due.getKey(), actual, due.getValue())));
+        }
+      }
+    }
+    return served;
+  }
+
+  private Set<String> resolveCustom(Viewpoint view, String network, String name) {
+    CustomNames names = CustomNames.of(view.core().registry(), network);
+    Map<String, CustomNames> custom = names == null ? Map.of() : Map.of(network, names);
+    Lookup result =
+        zone(view.host().number, view.core())
+            .with(new Preferences(Map.of(), Map.of(), Set.of(), custom, Map.of(), null))
+            .lookup(name, QueryType.A);
+    Set<String> addresses = new TreeSet<>();
+    if (result instanceof Lookup.Custom found) {
+      for (ZoneRecord record : found.records()) {
+        addresses.add(((ZoneRecord.Address) record).address().getHostAddress());
+      }
+    }
+    return addresses;
   }
 
   private static Set<ZoneRecord> resolve(Zone zone, String name) {

@@ -3,6 +3,7 @@ package io.weft.simulator.fleet.checks;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.dns.HostProbe;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.checker.Exemption;
@@ -24,8 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Runs the checks of services, policy, DNS and routes. A {@link Lapse} is a violation once it has
- * lasted for the bound, in total, while the injected faults stayed the same.
+ * Runs the checks of services, policy, DNS, routes and limits. A {@link Lapse} is a violation once
+ * it has lasted for the bound, in total, while the injected faults stayed the same.
  */
 public final class FeatureMonitor implements Probes {
   private static final long INTERVAL_MILLIS = 2_000;
@@ -40,6 +41,8 @@ public final class FeatureMonitor implements Probes {
   private final SubnetRoutes routes;
   private final PolicyMonitor policies;
   private final DnsChecker dns;
+  private final RequestedSettings requested = new RequestedSettings();
+  private final BandwidthChecker bandwidth;
   private final boolean used;
   private final long boundMillis;
   private final Map<List<Object>, Long> lapsedMillis = new LinkedHashMap<>();
@@ -56,13 +59,26 @@ public final class FeatureMonitor implements Probes {
     routes = new SubnetRoutes(fleet, truth, trips);
     policies = new PolicyMonitor(fleet, containers, ways.exemptions());
     dns = new DnsChecker();
-    used =
-        fleet.scenario().workload().stream()
-            .anyMatch(w -> w instanceof FeatureWork || (w instanceof Work.Attach a && a.dns()));
+    bandwidth = new BandwidthChecker(fleet.findings(), requested);
+    used = fleet.scenario().workload().stream().anyMatch(FeatureMonitor::usesFeature);
     boundMillis =
         Math.max(
             Invariants.featureBoundMillis(fleet.scenario().expect()),
             fleet.bounds().featureMillis());
+  }
+
+  private static boolean usesFeature(Work work) {
+    return work instanceof FeatureWork
+        || (work instanceof Work.Attach attach
+            && (attach.dns()
+                || attach.labels().keySet().stream().anyMatch(WeftLabels.BANDWIDTH::contains)));
+  }
+
+  /** Takes each log entry at its first commit. */
+  void committed(byte[] command) {
+    if (used) {
+      requested.committed(command, truth.lastResult());
+    }
   }
 
   public Containers containers() {
@@ -172,6 +188,11 @@ public final class FeatureMonitor implements Probes {
         policies.check(view, lapses::add);
         services.check(view, lapses::add);
         routes.check(view, lapses::add);
+        routes.checkDeclared(view, requested, lapses::add);
+        bandwidth.check(view, lapses::add);
+        if (dns.checkCustom(view, requested, lapses::add)) {
+          fleet.findings().mark("custom-record-served");
+        }
         if (dns.check(view, lapses::add)) {
           fleet.findings().exercised("INV-DNS-1");
         }

@@ -363,6 +363,8 @@ public final class InvariantMonitor implements HostMonitor {
       findings.exercised("INV-RAFT-1");
       availability.committed();
       workers.committed(command, truth.lastResult());
+      features.committed(command);
+      fleet.observer().committed(command);
       if (aRegionIsDown()) {
         findings.mark("region-outlived");
       }

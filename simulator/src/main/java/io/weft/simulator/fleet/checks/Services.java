@@ -76,6 +76,22 @@ public final class Services {
             balancing.ejectMillis()));
   }
 
+  /** The IDs of the endpoints that a step drains. */
+  public List<String> backendIds(FeatureWork.DrainBackends step) {
+    return defined.stream()
+        .filter(work -> work.name().equals(step.name()) && work.network().equals(step.network()))
+        .flatMap(work -> containers.wired().stream().filter(c -> c.has(work.select())))
+        .filter(
+            c -> c.order.network().equals(step.network()) && step.hosts().contains(c.host.number))
+        .map(Container::id)
+        .distinct()
+        .toList();
+  }
+
+  private static boolean isDrained(Service service, Container backend) {
+    return service.settingOf(backend.id()).drained();
+  }
+
   boolean serves(Container backend) {
     return !failedWithin(backend, 0);
   }
@@ -146,7 +162,7 @@ public final class Services {
     SplitOracle oracle = split == null ? null : new SplitOracle(split);
     List<Container> backends =
         view.containers().stream()
-            .filter(c -> c.vni == client.vni && c.has(work.select()))
+            .filter(c -> c.vni == client.vni && c.has(work.select()) && !isDrained(service, c))
             .toList();
     List<Container> healthy =
         backends.stream().filter(c -> !failedWithin(c, detectionMillis)).toList();
@@ -180,6 +196,8 @@ public final class Services {
         report.accept(
             List.of(slot, containers.ownerCount(client.vni, IpAddress.of(slot.ip()))),
             "sends connections to " + slot + ", where no backend responds");
+      } else if (isDrained(service, backend)) {
+        report.accept(List.of(backend), "sends connections to the drained backend " + backend);
       } else if (serves(backend)) {
         used.put(backend, slots.get(slot));
       } else {
@@ -197,6 +215,10 @@ public final class Services {
     }
     if (used.size() == slots.size() && !backends.stream().allMatch(this::serves)) {
       fleet.findings().mark("backend-avoided");
+    }
+    if (used.size() == slots.size()
+        && view.containers().stream().anyMatch(c -> isDrained(service, c))) {
+      fleet.findings().mark("backend-drained");
     }
     List<Container> settled =
         backends.stream()

@@ -8,6 +8,7 @@ import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
+import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -85,39 +86,55 @@ public final class SubnetRoutes {
 
   void check(Viewpoint view, Consumer<Lapse> lapses) {
     advertised.forEach(
-        (subnet, advertisers) ->
-            view.client(subnet.network())
-                .ifPresent(
-                    client -> {
-                      List<Integer> usable =
-                          advertisers.entrySet().stream()
-                              .filter(
-                                  e ->
-                                      view.hosts().contains(e.getKey())
-                                          && stands(e.getKey(), e.getValue()))
-                              .map(e -> e.getKey().number)
-                              .toList();
-                      if (usable.isEmpty()) {
-                        return;
-                      }
-                      fleet.findings().exercised("INV-RTE-1");
-                      InetAddress via = client.port.nextHop(subnet.prefix());
-                      if (via == null || !forwards(client, via, subnet.prefix())) {
-                        String cause =
-                            via == null
-                                ? "has no route"
-                                : "does not respond through " + via.getHostAddress();
-                        lapses.accept(
-                            new Lapse(
-                                "INV-RTE-1",
-                                view.host(),
-                                List.of(subnet, usable),
-                                "subnet %s %s, although the reachable hosts %s advertise it"
-                                    .formatted(subnet.prefix(), cause, usable)));
-                      } else if (usable.size() < advertisers.size()) {
-                        fleet.findings().mark("route-outlived-advertiser");
-                      }
-                    }));
+        (subnet, advertisers) -> {
+          List<Integer> usable =
+              advertisers.entrySet().stream()
+                  .filter(
+                      e -> view.hosts().contains(e.getKey()) && stands(e.getKey(), e.getValue()))
+                  .map(e -> e.getKey().number)
+                  .toList();
+          if (isRouted(view, subnet, usable, lapses) && usable.size() < advertisers.size()) {
+            fleet.findings().mark("route-outlived-advertiser");
+          }
+        });
+  }
+
+  /** A declared route needs a quorum, from which its host learns of it and leases an address. */
+  void checkDeclared(Viewpoint view, RequestedSettings requested, Consumer<Lapse> lapses) {
+    for (DeclaredRoute route : requested.routes()) {
+      List<Integer> usable =
+          view.hosts().stream()
+              .filter(host -> view.quorum() && host.spec.name().equals(route.host()))
+              .map(host -> host.number)
+              .toList();
+      if (isRouted(view, new Subnet(route.network(), route.subnet()), usable, lapses)) {
+        fleet.findings().mark("declared-route-used");
+      }
+    }
+  }
+
+  /** Traces a subnet if the host has a client and an advertiser, and reports a missing route. */
+  private boolean isRouted(
+      Viewpoint view, Subnet subnet, List<Integer> usable, Consumer<Lapse> lapses) {
+    Container client = view.client(subnet.network()).orElse(null);
+    if (client == null || usable.isEmpty()) {
+      return false;
+    }
+    fleet.findings().exercised("INV-RTE-1");
+    InetAddress via = client.port.nextHop(subnet.prefix());
+    if (via != null && forwards(client, via, subnet.prefix())) {
+      return true;
+    }
+    String cause =
+        via == null ? "has no route" : "does not respond through " + via.getHostAddress();
+    lapses.accept(
+        new Lapse(
+            "INV-RTE-1",
+            view.host(),
+            List.of(subnet, usable),
+            "subnet %s %s, although the reachable hosts %s advertise it"
+                .formatted(subnet.prefix(), cause, usable)));
+    return false;
   }
 
   private boolean forwards(Container client, InetAddress via, IpPrefix subnet) {

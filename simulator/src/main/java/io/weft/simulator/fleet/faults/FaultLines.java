@@ -77,7 +77,6 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
       case FaultSpec.Crash f when f.loseUnsynced() || f.tornWrite() -> "powercut";
       case FaultSpec.Crash _ -> "kill";
       case FaultSpec.Block f -> f.protocol() == Protocol.TCP ? "partition-tcp" : "partition-udp";
-      case FaultSpec.Mtu _ -> "messages-lost";
       case FaultSpec.ClockJump _, FaultSpec.ClockDrift _ -> "clock-wrong";
       case FaultSpec.Loss _ -> "messages-lost";
       case FaultSpec.SlowDisk _ -> "slow";

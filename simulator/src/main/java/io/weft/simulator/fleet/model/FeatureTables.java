@@ -1,13 +1,17 @@
 package io.weft.simulator.fleet.model;
 
 import io.weft.linux.ip.IpPort;
+import io.weft.vxlan.desired.Bandwidth;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredNetwork;
 import io.weft.vxlan.desired.DesiredRouting;
 import io.weft.vxlan.desired.DesiredState;
+import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.desired.LocalPort;
 import io.weft.vxlan.testing.ModelKernel;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A kernel's policy, service and route tables. They outlive the agent, but not a power loss. */
@@ -43,6 +47,16 @@ public final class FeatureTables {
         .map(DesiredNetwork::routing)
         .findFirst()
         .orElse(DesiredRouting.NONE);
+  }
+
+  /** An endpoint's limits in the last applied plan. */
+  public Bandwidth bandwidth(int vni, String endpointId) {
+    return networks.stream()
+        .filter(n -> n.vni() == vni)
+        .flatMap(n -> Stream.ofNullable(n.portsByDevice().get(DeviceNames.port(endpointId))))
+        .map(LocalPort::bandwidth)
+        .findFirst()
+        .orElse(Bandwidth.UNLIMITED);
   }
 
   /** Where a local client's connections to a virtual address are translated to. */

@@ -66,7 +66,7 @@ final class EndpointClients {
           && host.spec.mayUse(work.network())) {
         for (int i = 0; i < work.perHost(); i++) {
           waiting.put(++orders, new Ordered(host, fleet.world().nowNanos(), MAX_TRIES));
-          attach(host, new Template(work), null, MAX_TRIES, orders);
+          attach(host, new Template(work), work.ip(), MAX_TRIES, orders);
         }
       }
     }
@@ -75,7 +75,7 @@ final class EndpointClients {
   /**
    * Attaches one endpoint.
    *
-   * @param ip the reserved address that it takes over, or null for any
+   * @param ip the address that it requests, or null for any
    */
   private void attach(
       FleetHost host, Template template, @Nullable String ip, int tries, int number) {

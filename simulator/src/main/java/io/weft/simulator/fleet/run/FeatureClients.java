@@ -1,8 +1,18 @@
 package io.weft.simulator.fleet.run;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.registry.BackendSetting;
+import io.weft.overlay.registry.DeclaredRoute;
+import io.weft.overlay.registry.DnsRecordSet;
+import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.TrafficSplit;
+import io.weft.overlay.registry.batch.Adopt;
+import io.weft.overlay.registry.batch.Batch;
+import io.weft.overlay.registry.dns.ChangeDns;
+import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.routes.RouteCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
@@ -14,6 +24,7 @@ import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Work;
+import io.weft.vxlan.desired.Bandwidth;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +39,7 @@ import java.util.random.RandomGenerator;
 final class FeatureClients {
   private static final long RETRY_NANOS = 2_000_000_000L;
   private static final int MAX_TRIES = 30;
+  private static final String MANIFEST_OWNER = "scenario";
 
   private final Fleet fleet;
   private final InvariantMonitor monitor;
@@ -49,6 +61,10 @@ final class FeatureClients {
       case FeatureWork.RemoveService w ->
           submit(w, "service " + w.name(), () -> new ServiceCommands.RemoveService(w.name()));
       case FeatureWork.SplitService w -> submit(w, "split " + w.name(), () -> split(w));
+      case FeatureWork.DrainBackends w -> drain(w);
+      case FeatureWork.DnsRecord w -> submit(w, "record " + w.name(), () -> changeDns(w));
+      case FeatureWork.LimitBandwidth w -> submit(w, "bandwidth", () -> limit(w));
+      case FeatureWork.DeclareRoute w -> w.hosts().forEach(host -> declare(w, host));
       case FeatureWork.ApplyPolicy w ->
           submit(
               w,
@@ -72,6 +88,64 @@ final class FeatureClients {
             .orElseThrow();
     return new ServiceCommands.UpdateService(
         work.name(), Services.spec(service).withSplit(TrafficSplit.parse(work.split())));
+  }
+
+  private void drain(FeatureWork.DrainBackends work) {
+    for (String id : monitor.features().services().backendIds(work)) {
+      submit(
+          work,
+          "backend " + id + " of " + work.name(),
+          () ->
+              new ServiceCommands.SetBackend(
+                  work.name(), new BackendSetting(id, 0, true), List.of()));
+    }
+  }
+
+  private static RegistryCommand changeDns(FeatureWork.DnsRecord work) {
+    var records =
+        new DnsRecordSet(work.network(), work.name(), DnsRecordSet.Type.A, work.addresses());
+    return switch (work.action()) {
+      case "add" -> new ChangeDns(ChangeDns.Action.ADD, records);
+      case "set" -> new ChangeDns(ChangeDns.Action.SET, records);
+      case "remove" -> new ChangeDns(ChangeDns.Action.REMOVE, records);
+      default ->
+          new Batch(
+              MANIFEST_OWNER,
+              List.of(
+                  new ChangeDns(ChangeDns.Action.SET, records),
+                  new Adopt(records.id(), MANIFEST_OWNER)));
+    };
+  }
+
+  private static RegistryCommand limit(FeatureWork.LimitBandwidth work) {
+    return new NetworkCommands.UpdateNetwork(
+        work.network(), NetworkSettings.NONE.with(new Bandwidth(work.ingress(), work.egress())));
+  }
+
+  private void declare(FeatureWork.DeclareRoute work, int number) {
+    if (!mayRoute(number)) {
+      return;
+    }
+    var route =
+        new DeclaredRoute(
+            work.network(),
+            IpPrefix.parseSubnet(work.subnet()),
+            fleet.host(number).spec.name(),
+            DeclaredRoute.DEFAULT_METRIC,
+            true);
+    RegistryCommand step =
+        work.prune()
+            ? new RouteCommands.RemoveRoute(route.id())
+            : new RouteCommands.PutRoute(route);
+    submit(work, route.id().toString(), () -> new Batch(MANIFEST_OWNER, List.of(step)));
+  }
+
+  private boolean mayRoute(int number) {
+    boolean admin = fleet.host(number).spec.isAdmin();
+    if (!admin) {
+      fleet.note("skipped: the route of worker " + number + " would need an approval");
+    }
+    return admin;
   }
 
   private String policyId(FeatureWork.RemovePolicy work) {
@@ -109,8 +183,7 @@ final class FeatureClients {
 
   private void route(FeatureWork work, List<Integer> hosts, String subnet, OptionalInt metric) {
     for (int number : hosts) {
-      if (!fleet.host(number).spec.isAdmin()) {
-        fleet.note("skipped: the route of worker " + number + " would need an approval");
+      if (!mayRoute(number)) {
         continue;
       }
       start(

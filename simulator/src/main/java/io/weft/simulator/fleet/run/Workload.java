@@ -7,6 +7,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -76,6 +77,7 @@ final class Workload {
       case Work.Write w -> write(w, 0);
       case Work.Traffic w -> traffic.begin(w);
       case Work.RotateGossipKey w -> rotate(w, MAX_TRIES);
+      case Work.RotateTunnelKeys w when w.viaRegistry() -> beginTunnelEpoch(w, OPERATOR_TRIES);
       case Work.RotateTunnelKeys _ -> fleet.running().forEach(this::rotateTunnels);
       case Work.RemoveHost w -> removeHost(w, OPERATOR_TRIES);
       case Work.SetVoters w -> setVoters(w, OPERATOR_TRIES);
@@ -165,6 +167,15 @@ final class Workload {
   private void rotateTunnels(FleetHost host) {
     monitor.rotating(host);
     host.ask(new HostInput.RotateTunnelKeys(Reply.of(before -> {}, refusal -> {})));
+  }
+
+  private void beginTunnelEpoch(Work.RotateTunnelKeys work, int tries) {
+    fleet.running().forEach(monitor::rotating);
+    operator(
+        work,
+        tries - 1,
+        reply -> new HostInput.Submit(new KeyCommands.BeginTunnelEpoch(), reply),
+        () -> beginTunnelEpoch(work, tries - 1));
   }
 
   private void rotate(Work.RotateGossipKey work, int tries) {

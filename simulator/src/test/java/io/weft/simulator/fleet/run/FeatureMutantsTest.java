@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The invariants of services, policy, DNS and routes each catch planted bugs on their own. */
@@ -120,6 +121,19 @@ final class FeatureMutantsTest {
             "no backend lacks the label",
             new Mutant.DoesNothing(OVERLAY + "service.Backend", "isUnlabelled"));
     theInvariantAloneCatchesIt(mutant, "INV-SVC-1", "unlabelled-split");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "INV-NET-8, records.WeftLabels, limit",
+    "INV-DNS-1, registry.DnsRecordSet, of",
+    "INV-RTE-1, agent.endpoints.DeclaredRouteController, subscribe"
+  })
+  void anOperatorsChangeWithoutEffectIsCaught(String invariant, String type, String method)
+      throws Exception {
+    Mutant mutant =
+        Mutant.of("the change has no effect", new Mutant.DoesNothing(OVERLAY + type, method));
+    theInvariantAloneCatchesIt(mutant, invariant, "mutants/operator-changes.yaml");
   }
 
   @Test
