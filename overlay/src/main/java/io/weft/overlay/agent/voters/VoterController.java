@@ -160,7 +160,8 @@ public final class VoterController implements Controller {
         boolean recent = liveness.awayNanos(host.id()) < graceMillis * HostContext.NANOS_PER_MILLI;
         // The delay saves copying the log, which a host that was never promoted needs anyway.
         boolean pending =
-            replica.view().wantedVoters().contains(host.id()) && !voters.votes(host.id());
+            replica.view().wantedVoters().contains(host.id())
+                && !voters.status().voterIds().contains(host.id());
         // A pinned voter is never replaced automatically.
         boolean pinned = replica.view().voterPolicy().pinned().contains(host.id());
         yield (recent && !pending) || pinned ? Eligibility.AWAY : Eligibility.LOST;
