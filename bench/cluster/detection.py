@@ -142,7 +142,8 @@ def measure(size: int, rounds: int) -> None:
             host.start_serf(hosts[0])
         settle(hosts)
         time.sleep(WARM_UP_SECONDS)
-        print(f"{size} hosts, {rounds} rounds; seconds until known to all: median (range)")
+        print(f"{size} hosts, {rounds} rounds; seconds until known to all: median (range), "
+              "and the round with the highest ratio")
         for label, fault in (("kill -9", killed), ("silent host", silent)):
             seconds: dict[str, list[float]] = {system: [] for system in SYSTEMS}
             for turn in range(rounds):
@@ -158,5 +159,7 @@ def measure(size: int, rounds: int) -> None:
                 settle(hosts)
             cells = [f"{name} {statistics.median(s):.2f} ({min(s):.2f} .. {max(s):.2f})" for name, s in seconds.items()]
             ratio = statistics.median(seconds["weft"]) / statistics.median(seconds["serf"])
-            print(f"{label}: {', '.join(cells)}, ratio {ratio:.2f}", flush=True)
+            ours, theirs = max(zip(seconds["weft"], seconds["serf"], strict=True), key=lambda pair: pair[0] / pair[1])
+            print(f"{label}: {', '.join(cells)}, ratio {ratio:.2f}; "
+                  f"worst round: weft {ours:.2f}, serf {theirs:.2f}, ratio {ours / theirs:.2f}", flush=True)
         starve(hosts)
