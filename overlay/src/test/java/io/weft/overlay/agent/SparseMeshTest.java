@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.HostInput;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,6 +152,50 @@ final class SparseMeshTest {
     world.run(QUIET_MILLIS);
     assertThat(linked(far)).hasSize(HOSTS - 1).allMatch(h -> sends(h, far) && sends(far, h));
     assertThat(far.saw("tunnel-idle")).isFalse();
+  }
+
+  @Test
+  void aLateHostDoesNotMistakeItsOwnDelayForALostQuorum() {
+    SimHost late =
+        world.live().stream()
+            .filter(h -> !world.voters().contains(h.number))
+            .findFirst()
+            .orElseThrow();
+    Set<Integer> asked = new TreeSet<>();
+    runStarved(late, 5);
+    world.network.filter =
+        (from, to, channel, bytes) -> {
+          if (from == late.number && channel == Channel.REGISTRY && isWatch(bytes)) {
+            asked.add(to);
+          }
+          return to != late.number || channel != Channel.REGISTRY;
+        };
+    runStarved(late, 16);
+    assertThat(late.core().registryAgeMillis()).isEmpty();
+    assertThat(asked).isEmpty();
+    var write = world.begin(late.number, CreateNetwork.named("blue"));
+    runStarved(late, 1);
+    assertThat(leader.core().registry().network("blue")).isPresent();
+
+    runStarved(late, 28);
+    assertThat(write.refusal().message()).doesNotContain("nothing was changed");
+    assertThat(asked).as("the voters that it tried to watch").hasSize(1);
+    assertThat(late.core().registryAgeMillis()).as("a lasting silence").isPresent();
+  }
+
+  private void runStarved(SimHost host, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      host.put(new HostInput.CpuUsage(5_000_000, 995_000_000));
+      world.run(1_000);
+    }
+  }
+
+  private static boolean isWatch(byte[] bytes) {
+    try {
+      return RegistryMessage.parseFrom(bytes).hasWatch();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private void createAndAwait(String network) {

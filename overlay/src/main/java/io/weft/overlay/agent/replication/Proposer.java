@@ -158,7 +158,9 @@ public final class Proposer implements Controller {
     }
     long aloneMillis = voters.engineFollows() ? 0 : replica.ageMillis(context.now());
     long knownAfter = voters.engineServes() ? ALONE_MILLIS : ReplicationController.SILENT_MILLIS;
-    if (replica.view().created() && !voters.engineFollows() && aloneMillis > knownAfter) {
+    if (replica.view().created()
+        && !voters.engineFollows()
+        && aloneMillis > ReplicationController.stretched(context, knownAfter)) {
       reply.refused(
           new Refusal(
               Refusal.Kind.NO_QUORUM,

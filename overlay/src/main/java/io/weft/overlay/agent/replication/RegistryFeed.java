@@ -168,7 +168,8 @@ public final class RegistryFeed implements Controller {
     floodedIndex = Math.max(floodedIndex, EntryBatches.lastIndex(entries));
     replication.hashes().compare(origin, batch.getHashes());
     if (replica.index() >= floodedIndex) {
-      replication.fedUntil(context.inMillis(TIMEOUT_MILLIS));
+      replication.fedUntil(
+          context.inMillis(ReplicationController.stretched(context, TIMEOUT_MILLIS)));
     } else {
       replication.feedHasGap();
     }

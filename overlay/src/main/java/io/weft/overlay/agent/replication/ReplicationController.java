@@ -41,6 +41,9 @@ public final class ReplicationController implements Controller {
    */
   static final long SILENT_MILLIS = 2 * RENEW_MILLIS;
 
+  /** Limits how long a host that is short of CPU time can overlook a real loss of the quorum. */
+  private static final int MAX_STRETCH = 4;
+
   private final HostContext context;
   private final Topology topology;
   private final Voters voters;
@@ -82,6 +85,7 @@ public final class ReplicationController implements Controller {
   private long askAgainNanos;
   private long fedUntilNanos = Long.MIN_VALUE;
   private int turns;
+  private long nextTurnNanos;
 
   /** The last recovery epoch announced without proof, kept to avoid repeating the event. */
   private long unproven;
@@ -130,10 +134,17 @@ public final class ReplicationController implements Controller {
     return new RegistryUpdate(replica.index(), replica.view().timeMillis(), true, List.of());
   }
 
+  /** How long to wait for the voters. This host's own delays must not count as their silence. */
+  static long stretched(HostContext context, long millis) {
+    return millis * Math.min(context.budget.stretch(), MAX_STRETCH);
+  }
+
   /** See {@code HostCore#registryAgeMillis}. */
   public OptionalLong ageMillis() {
     long age = replica.ageMillis(context.now());
-    boolean inTouch = voters.engineFollows() || (!voters.engineServes() && age <= SILENT_MILLIS);
+    boolean inTouch =
+        voters.engineFollows()
+            || (!voters.engineServes() && age <= stretched(context, SILENT_MILLIS));
     return inTouch && replica.view().created() ? OptionalLong.empty() : OptionalLong.of(age);
   }
 
@@ -347,7 +358,12 @@ public final class ReplicationController implements Controller {
         renewNanos = follows ? context.inMillis(RENEW_MILLIS) : fedUntilNanos;
         return;
       }
-      turns++;
+      // A late host gives its voter time to respond: another may cost a handshake, and the
+      // response of the first would be ignored.
+      if (source == null || !context.budget.isLate() || nextTurnNanos <= context.now()) {
+        turns++;
+        nextTurnNanos = context.inMillis(stretched(context, RENEW_MILLIS));
+      }
       // Alternate with known voters, because a member may falsely claim a later epoch.
       boolean ofLater = later != null && (follows || turns % 2 == 1);
       NodeId next = ofLater ? later : voters.reachableVoter(turns);
