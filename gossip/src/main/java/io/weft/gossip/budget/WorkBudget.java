@@ -27,6 +27,9 @@ public final class WorkBudget {
   /** The ratio of CPU wait time to run time that the configured timeouts already allow for. */
   private static final double TOLERATED_WAIT = 2;
 
+  /** The share of time spent waiting that the failure detector's timeouts already allow for. */
+  private static final double TOLERATED_SHARE = 0.25;
+
   private final TokenBucket bucket = new TokenBucket(BURST, NANOS_PER_TOKEN);
 
   /**
@@ -50,28 +53,36 @@ public final class WorkBudget {
     stretch = Math.clamp((long) (ratio / TOLERATED_WAIT), 1, MAX_STRETCH);
   }
 
-  /** The factor for timeouts and probe intervals; 1 with enough CPU time. */
+  /** The factor for the timeouts of links and tunnels; 1 with enough CPU time. */
   public int stretch() {
     return stretch;
   }
 
   /**
    * The factor for suspicion timeouts. It is quadratic, because a peer may be even slower than this
-   * host. It is weighted by the share of time spent waiting, because a host that runs little
+   * host. It is weighted by the excess share of time spent waiting, because a host that runs little
    * reaches a high stretch through delays far shorter than a suspicion.
    */
   public int suspicionStretch() {
     double waitingShare = Math.min(1, recentWaitNanos / WINDOW_NANOS);
-    return Math.clamp((long) Math.ceil(price() * waitingShare), 1, MAX_STRETCH);
+    double excess = (waitingShare - TOLERATED_SHARE) / (1 - TOLERATED_SHARE);
+    return Math.clamp((long) Math.ceil(price() * excess), 1, MAX_STRETCH);
   }
 
   /**
-   * The factor for suspicions of a peer that is still starting. A start needs seconds of CPU time,
-   * so contention that barely delays this host can stall that peer.
+   * The factor for gossip's intervals and probe timeouts. It stays at 1 until suspicions lengthen,
+   * because these times add up to the time to detect a failure.
    */
-  public int startupStretch() {
-    boolean contended = recentWaitNanos > Math.max(recentRunNanos, BASE_RUN_NANOS);
-    return contended ? MAX_STRETCH : 1;
+  public int probeStretch() {
+    return stretch == 1 ? 1 : Math.min(stretch, suspicionStretch());
+  }
+
+  /**
+   * Whether this host waits longer than it runs. A start needs seconds of CPU time, so contention
+   * that barely delays this host can stall a starting peer.
+   */
+  public boolean isContended() {
+    return recentWaitNanos > Math.max(recentRunNanos, BASE_RUN_NANOS);
   }
 
   /** The factor for costs. Quadratic, so that work falls faster than the CPU share. */

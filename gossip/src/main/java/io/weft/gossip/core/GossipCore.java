@@ -244,6 +244,14 @@ public final class GossipCore {
     prober.onPortOpen(suspect);
   }
 
+  /** Withdraws the time that a suspect gets in case it is only paused or starting. */
+  public void portSilent(NodeId suspect) {
+    MemberEntry entry = members.get(suspect);
+    if (entry != null) {
+      members.index().portSilent(entry);
+    }
+  }
+
   /** Stops retrying a seed. */
   public void forgetSeed(PeerAddress address) {
     reconnector.forgetSeed(address);
@@ -503,7 +511,7 @@ public final class GossipCore {
       }
     }
     if (nextGossipNanos <= step.nowNanos() && hasGossip()) {
-      nextGossipNanos = step.in(config.gossipIntervalMillis() * schedule.budget.stretch());
+      nextGossipNanos = step.in(config.gossipIntervalMillis() * schedule.budget.probeStretch());
       gossip(step);
     }
     if (leaveNanos <= step.nowNanos()) {

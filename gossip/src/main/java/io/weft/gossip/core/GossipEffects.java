@@ -4,6 +4,7 @@ import io.weft.gossip.EventGap;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.budget.Work;
 import io.weft.security.identity.NodeId;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +40,18 @@ public interface GossipEffects {
   }
 
   /**
-   * A suspect is slow to refute. The host may try a TCP connection to it, and report success with
-   * {@link GossipCore#portOpen}.
+   * A suspect is slow to refute. The host may try a TCP connection to it, and report the result
+   * with {@link GossipCore#portOpen} or {@link GossipCore#portSilent}.
    */
   default void checkPort(NodeId suspect) {}
+
+  /**
+   * The wall clock, by which members take turns to probe each other. Embedded members have none,
+   * because it would change what their users' recorded simulation seeds replay.
+   */
+  default OptionalLong wallMillis() {
+    return OptionalLong.empty();
+  }
 
   /** A member's first labels have arrived, for which there is no event. */
   default void labelsReceived(NodeId member) {}

@@ -6,6 +6,7 @@ import io.weft.gossip.wire.Body;
 import io.weft.security.identity.NodeId;
 import java.util.Iterator;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Probes on behalf of other members (SWIM, section 3.1). Forwards the ack, and sends a nack if it
@@ -86,10 +87,13 @@ final class IndirectProbes {
   }
 
   /** Forwards the ack and returns true if it matches an indirect probe. */
-  boolean forwardAck(Step step, NodeId sender, long seq) {
+  boolean forwardAck(Step step, NodeId sender, @Nullable MemberEntry entry, long seq) {
     Pending probe = pending.get(seq);
     if (probe == null || !probe.target.equals(sender)) {
       return false;
+    }
+    if (probe.nacked && entry != null) {
+      entry.ackedLate(step.nowNanos(), nackDelayMillis());
     }
     pending.remove(seq);
     updateDeadline();

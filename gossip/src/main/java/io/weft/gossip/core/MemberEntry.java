@@ -21,6 +21,9 @@ final class MemberEntry {
 
   private static final long STARTUP_NANOS = 60_000 * Step.NANOS_PER_MILLI;
 
+  /** How long a late ack counts as a stall; short, because any long GC pause causes one. */
+  private static final long LATE_ACK_MEMORY_NANOS = 10_000 * Step.NANOS_PER_MILLI;
+
   MemberItem item;
 
   /** When this node first learned of the member. */
@@ -32,8 +35,8 @@ final class MemberEntry {
 
   long heardNanos = NEVER;
 
-  /** The start of the latest suspicion during which the member's port was open. */
-  long stalledNanos = NEVER;
+  /** Until when the member counts as having stalled recently. */
+  long stalledUntilNanos = NEVER;
 
   // The RTT's moving average and last two samples.
   private float smoothedMillis = NONE;
@@ -133,12 +136,25 @@ final class MemberEntry {
     restBits = 0;
     linkOnly = false;
     contraryAcks = 0;
-    stalledNanos = NEVER;
+    stalledUntilNanos = NEVER;
   }
 
-  /** Whether the member is new here and has not yet acknowledged two probes. */
-  boolean isStarting(long nowNanos) {
-    return addedNanos > nowNanos - STARTUP_NANOS && secondLastMillis < 0;
+  /**
+   * Whether the member is new here and has not yet acknowledged two probes. Every member is new to
+   * a node that has just started, so those that started long before it are excluded. An agent's
+   * generation is its start time in milliseconds.
+   */
+  boolean isStarting(long nowNanos, MemberItem self) {
+    return addedNanos > nowNanos - STARTUP_NANOS
+        && secondLastMillis < 0
+        && item.generation() > self.generation() - STARTUP_NANOS / Step.NANOS_PER_MILLI;
+  }
+
+  /** Records an ack that came late, unless the path is known to be that slow. */
+  void ackedLate(long nowNanos, long limitMillis) {
+    if (pathRttMillis() < limitMillis) {
+      stalledUntilNanos = Math.max(stalledUntilNanos, nowNanos + LATE_ACK_MEMORY_NANOS);
+    }
   }
 
   boolean heardWithin(long nowNanos, long nanos) {

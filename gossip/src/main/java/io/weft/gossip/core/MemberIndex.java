@@ -256,6 +256,10 @@ final class MemberIndex {
     retime(entry, suspicion -> suspicion.exited(deadlineNanos));
   }
 
+  void portSilent(MemberEntry entry) {
+    retime(entry, Suspicion::portSilent);
+  }
+
   void postpone(MemberEntry entry, long untilNanos) {
     retime(entry, suspicion -> suspicion.postpone(untilNanos));
   }

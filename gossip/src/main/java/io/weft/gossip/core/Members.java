@@ -425,14 +425,15 @@ final class Members {
         e != null;
         e = index.firstExpired(step.nowNanos())) {
       Suspicion suspicion = e.suspicion();
-      int stretch =
-          e.isStarting(step.nowNanos()) ? budget.startupStretch() : budget.suspicionStretch();
       long endNanos =
           suspicion == null
               ? step.nowNanos()
               : Math.max(
-                  suspicion.stretchedNanos(stretch),
+                  suspicion.stretchedNanos(budget.suspicionStretch()),
                   suspicion.graceEndNanos(e.heardNanos, linked.test(e.id()), times.graceNanos()));
+      if (suspicion != null && budget.isContended() && e.isStarting(step.nowNanos(), self())) {
+        endNanos = Math.max(endNanos, suspicion.startupEndNanos(times.graceNanos()));
+      }
       if (endNanos > step.nowNanos()) {
         index.postpone(e, Math.min(endNanos, step.nowNanos() + times.recheckNanos()));
         hints.suspect(e);

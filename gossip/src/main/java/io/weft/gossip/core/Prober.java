@@ -96,7 +96,7 @@ final class Prober {
     this.schedule = schedule;
     this.indirect = new IndirectProbes(config, outbox, schedule);
     this.random = random;
-    this.round = new ProbeRound(members.index(), random);
+    this.round = new ProbeRound(members, config.probeIntervalMillis(), random);
     this.probes = new OpenProbes(config.probeIntervalMillis(), schedule);
   }
 
@@ -131,12 +131,14 @@ final class Prober {
     schedule.nextProbeNanos =
         Math.max(
             schedule.nextProbeNanos
-                + config.probeIntervalMillis() * schedule.budget.stretch() * Step.NANOS_PER_MILLI,
+                + config.probeIntervalMillis()
+                    * schedule.budget.probeStretch()
+                    * Step.NANOS_PER_MILLI,
             step.nowNanos() + 1);
     recheckSuspects(step);
     checkPorts(step);
     if (++roundsWithoutProbe >= intervalsPerProbe()) {
-      MemberEntry target = round.next();
+      MemberEntry target = round.next(step);
       if (target != null) {
         roundsWithoutProbe = 0;
         probe(step, target, Probe.Reason.SCHEDULED);
@@ -198,7 +200,7 @@ final class Prober {
       return;
     }
     long seq = nextSequence();
-    long stretch = Math.max(health.factor(), schedule.budget.stretch());
+    long stretch = Math.max(health.factor(), schedule.budget.probeStretch());
     long direct =
         Math.max(timeoutMillis(target), schedule.budget.isLate() ? config.probeTimeoutMillis() : 0);
     if (reason == Probe.Reason.LINK_LOST) {
@@ -333,7 +335,7 @@ final class Prober {
     MemberEntry entry = members.get(peer);
     Suspicion suspicion = entry == null ? null : entry.suspicion();
     if (entry != null && suspicion != null) {
-      entry.stalledNanos = suspicion.portOpen(entry.stalledNanos);
+      entry.stalledUntilNanos = suspicion.portOpen(entry.stalledUntilNanos);
     }
   }
 
@@ -520,7 +522,7 @@ final class Prober {
     }
     nextCorrelatedNanos = step.in(config.probeIntervalMillis() * intervalsPerProbe());
     for (int i = 0; i < CORRELATED_PROBES; i++) {
-      MemberEntry next = round.next();
+      MemberEntry next = round.next(step);
       if (next != null && !probes.isProbing(next)) {
         probe(step, next, Probe.Reason.CORRELATED);
       }
@@ -535,7 +537,7 @@ final class Prober {
   boolean onAck(Step step, Route route, NodeId sender, @Nullable MemberEntry entry, Body.Ack ack) {
     Probe probe = probes.find(ack.sequence());
     if (probe == null) {
-      return indirect.forwardAck(step, sender, ack.sequence());
+      return indirect.forwardAck(step, sender, entry, ack.sequence());
     }
     if (!probe.involves(sender) && step.out().isRestricted(sender)) {
       return false;
@@ -565,6 +567,9 @@ final class Prober {
           when route.relayed() && probe.indirectSent -> {} // may be the retry's ack
       case Route.Datagram d -> {
         double millis = (step.nowNanos() - probe.sentNanos) / NANOS_PER_MILLI;
+        if (millis > indirect.nackDelayMillis()) {
+          entry.ackedLate(step.nowNanos(), indirect.nackDelayMillis());
+        }
         coordinates.onSample(entry, millis, ack.coordinate());
         reachability(step, entry, false);
       }

@@ -21,15 +21,20 @@ final class Suspicion implements FailureState {
   private final int expected;
   private final int witnesses;
   private final long floorNanos;
+  private final long silentFloorNanos;
   private final long refutationNanos;
   private final List<NodeId> accusers = new ArrayList<>();
   private long deadlineNanos;
   private long postponedNanos = Long.MIN_VALUE;
 
+  /** The deadline if the port is silent; set once the suspicion is corroborated. */
+  private long silentDeadlineNanos = Long.MAX_VALUE;
+
   private long nextRecheckNanos;
   private boolean exit;
   private boolean portChecked;
   private boolean portOpen;
+  private boolean portSilent;
   private boolean stalledBefore;
 
   /**
@@ -37,6 +42,7 @@ final class Suspicion implements FailureState {
    * @param expected confirmations needed to reach the minimum timeout
    * @param witnesses accusers needed to corroborate; 0 disables corroboration
    * @param floorNanos minimum duration once corroborated
+   * @param silentFloorNanos the same for a suspect whose port is silent
    * @param refutationNanos minimum time after the last witness
    * @param recheckNanos delay before probing a suspect without an accuser; capped at half the
    *     timeout
@@ -49,6 +55,7 @@ final class Suspicion implements FailureState {
       long maxNanos,
       int witnesses,
       long floorNanos,
+      long silentFloorNanos,
       long refutationNanos,
       long recheckNanos) {
     this.startNanos = startNanos;
@@ -57,6 +64,7 @@ final class Suspicion implements FailureState {
     this.expected = expected;
     this.witnesses = witnesses;
     this.floorNanos = floorNanos;
+    this.silentFloorNanos = silentFloorNanos;
     this.refutationNanos = refutationNanos;
     if (accuser != null) {
       accusers.add(accuser);
@@ -74,10 +82,11 @@ final class Suspicion implements FailureState {
   /** Adds an accuser that {@link #counts}. */
   void confirm(NodeId accuser, long nowNanos) {
     accusers.add(accuser);
-    long next =
-        accusers.size() == witnesses
-            ? Math.max(startNanos + floorNanos, nowNanos + refutationNanos)
-            : decayed();
+    long next = decayed();
+    if (accusers.size() == witnesses) {
+      next = Math.max(startNanos + floorNanos, nowNanos + refutationNanos);
+      silentDeadlineNanos = Math.max(startNanos + silentFloorNanos, nowNanos + refutationNanos);
+    }
     deadlineNanos = Math.min(deadlineNanos, next);
   }
 
@@ -101,26 +110,42 @@ final class Suspicion implements FailureState {
    * Records that the suspect has stalled with its port open. The late result of an earlier
    * suspicion's check is ignored.
    *
-   * @return the start of the suspect's latest stall
+   * @return until when the suspect counts as having stalled recently
    */
-  long portOpen(long lastStallNanos) {
+  long portOpen(long stalledUntilNanos) {
     if (!portChecked || portOpen) {
-      return lastStallNanos;
+      return stalledUntilNanos;
     }
     portOpen = true;
-    stalledBefore = lastStallNanos > startNanos - STALL_MEMORY_NANOS;
-    return startNanos;
+    stalledBefore = stalledUntilNanos > startNanos;
+    return startNanos + STALL_MEMORY_NANOS;
   }
 
   /**
-   * The deadline for a suspect that may only be starved. An open port alone earns no grace, because
-   * a frozen process has one too: the suspect must have sent something during this suspicion, or
-   * have recovered from a recent stall.
+   * Records that the port accepted no connection, so the suspect is not just paused or starting.
+   */
+  void portSilent() {
+    portSilent |= portChecked && !portOpen;
+  }
+
+  /** The deadline for a suspect that may be stalled in its startup. */
+  long startupEndNanos(long graceNanos) {
+    boolean gone = exit || (portSilent && !portOpen);
+    return gone ? ordinaryNanos() : startNanos + graceNanos * RUNNING_GRACE_FACTOR;
+  }
+
+  /**
+   * The deadline for a suspect that may only be starved. An open port alone earns only the minimum
+   * timeout without witnesses, because a frozen process has one too. For more, the suspect must
+   * have sent something during this suspicion, or have recovered from a recent stall.
    */
   long graceEndNanos(long heardNanos, boolean linked, long graceNanos) {
+    if (!portOpen || exit) {
+      return ordinaryNanos();
+    }
     boolean heard = heardNanos > startNanos;
-    if (!portOpen || exit || !(heard || stalledBefore)) {
-      return deadlineNanos;
+    if (!heard && !stalledBefore) {
+      return Math.max(deadlineNanos, startNanos + minNanos);
     }
     // A link stays open only while its keepalives arrive.
     return startNanos + graceNanos * (heard || linked ? RUNNING_GRACE_FACTOR : 1);
@@ -144,7 +169,11 @@ final class Suspicion implements FailureState {
   }
 
   long deadlineNanos() {
-    return exit ? deadlineNanos : Math.max(deadlineNanos, postponedNanos);
+    return exit ? deadlineNanos : Math.max(ordinaryNanos(), postponedNanos);
+  }
+
+  private long ordinaryNanos() {
+    return portSilent && !exit ? Math.min(deadlineNanos, silentDeadlineNanos) : deadlineNanos;
   }
 
   /**
@@ -152,7 +181,7 @@ final class Suspicion implements FailureState {
    * appears to have exited gets no extra time.
    */
   long stretchedNanos(int stretch) {
-    return exit ? deadlineNanos : startNanos + (deadlineNanos - startNanos) * stretch;
+    return exit ? deadlineNanos : startNanos + (ordinaryNanos() - startNanos) * stretch;
   }
 
   void postpone(long untilNanos) {

@@ -15,11 +15,17 @@ final class SuspicionTimes {
   /** Minimum timeout even when corroborated, to tolerate short pauses. */
   private static final double FLOOR_INTERVALS = 2.5;
 
+  /** The floor for a suspect whose port is silent, which a pause of the process cannot explain. */
+  private static final double SILENT_FLOOR_INTERVALS = 2;
+
   /** Time between probes of a suspect without an accuser. */
   private static final double RECHECK_INTERVALS = 3;
 
   /** Like the suspicion multiplier, for the time to refute the last witness. */
   private static final double REFUTATION_MULTIPLIER = 0.5;
+
+  /** Early enough for the result to arrive before a corroborated suspicion can end. */
+  private static final double PORT_CHECK_INTERVALS = 0.5;
 
   /** Time to refute for a member whose port is closed. */
   private static final double EXIT_INTERVALS = 0.4;
@@ -53,6 +59,7 @@ final class SuspicionTimes {
         min * config.suspicionMaxMultiplier(),
         corroborable ? WITNESSES : 0,
         intervals(FLOOR_INTERVALS),
+        intervals(SILENT_FLOOR_INTERVALS),
         Math.max(intervals(1), scaled(REFUTATION_MULTIPLIER, clusterSize)),
         recheckNanos());
   }
@@ -66,7 +73,7 @@ final class SuspicionTimes {
    * check.
    */
   long portCheckNanos() {
-    return intervals(1);
+    return intervals(PORT_CHECK_INTERVALS);
   }
 
   /**

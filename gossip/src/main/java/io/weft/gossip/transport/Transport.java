@@ -15,6 +15,9 @@ public interface Transport extends AutoCloseable {
   /** Maximum message size on a link. */
   int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
+  /** How long a port check waits for a connection before it reports silence. */
+  int PORT_SILENCE_MILLIS = 400;
+
   /** Maximum message size from a peer without a certificate. */
   int MAX_ANONYMOUS_MESSAGE_BYTES = 64 * 1024;
 

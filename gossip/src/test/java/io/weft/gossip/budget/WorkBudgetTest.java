@@ -45,18 +45,21 @@ class WorkBudgetTest {
 
   @ParameterizedTest
   @CsvSource({
-    "10, 100, 2, 1",
-    "10, 130, 3, 2",
-    "40, 300, 3, 3",
-    "100, 770, 3, 8",
-    "30, 500, 6, 16",
-    "5, 995, 16, 16"
+    "10, 100, 2, 1, 1",
+    "10, 130, 3, 1, 1",
+    "10, 220, 5, 1, 1",
+    "40, 300, 3, 1, 1",
+    "40, 400, 4, 5, 4",
+    "100, 770, 3, 8, 3",
+    "30, 500, 6, 15, 6",
+    "5, 995, 16, 16, 16"
   })
   void suspicionsLengthenWithTheTimeSpentWaiting(
-      int runMillis, int waitMillis, int stretch, int suspicionStretch) {
+      int runMillis, int waitMillis, int stretch, int suspicionStretch, int probeStretch) {
     run(30, runMillis, waitMillis, Work.PROBE);
     assertThat(budget.stretch()).isEqualTo(stretch);
     assertThat(budget.suspicionStretch()).isEqualTo(suspicionStretch);
+    assertThat(budget.probeStretch()).isEqualTo(probeStretch);
   }
 
   @Test

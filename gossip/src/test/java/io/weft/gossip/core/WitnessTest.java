@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One core among peers that do as they are told: whom it believes, and when. */
@@ -165,6 +166,44 @@ class WitnessTest implements GossipEffects {
     assertThat(stateOf(9)).isEqualTo(MemberState.SUSPECT);
     run(0.2);
     assertThat(stateOf(9)).isEqualTo(MemberState.FAILED);
+  }
+
+  /** The signs are a silent or open port, a message from the suspect, and an earlier late ack. */
+  @ParameterizedTest
+  @CsvSource({
+    "silent, 2",
+    "silent heard, 2",
+    "open, 4",
+    "silent open, 4",
+    "open heard, 36",
+    "late open, 12",
+    "late silent, 2"
+  })
+  void signsOfAStalledProcessSetTheTimeToRefute(String signs, double seconds) {
+    among(5, new Random(1));
+    run(8);
+    roundTripNanos = signs.contains("late") ? 450 * MILLI : MILLI;
+    run(4);
+    roundTripNanos = MILLI;
+    run(1);
+    silent.add(5);
+    for (int accuser = 2; accuser <= 4; accuser++) {
+      hear(accuser, new Body.News(), accused(5, MemberState.SUSPECT, accuser));
+    }
+    run(1.6);
+    if (signs.contains("silent")) {
+      core().portSilent(Cluster.id(5));
+    }
+    if (signs.contains("open")) {
+      core().portOpen(Cluster.id(5));
+    }
+    if (signs.contains("heard")) {
+      hear(5, new Body.News());
+    }
+    run(seconds - 1.7);
+    assertThat(stateOf(5)).isEqualTo(MemberState.SUSPECT);
+    run(0.2);
+    assertThat(stateOf(5)).isEqualTo(MemberState.FAILED);
   }
 
   @Test

@@ -108,7 +108,10 @@ final class AgentEffects implements HostEffects {
 
   @Override
   public void checkPort(NodeId peer, PeerAddress address) {
-    transport.checkPort(address, () -> inputs.accept(new HostInput.PortOpen(peer)));
+    transport.checkPort(
+        address,
+        () -> inputs.accept(new HostInput.PortOpen(peer)),
+        () -> inputs.accept(new HostInput.PortSilent(peer)));
   }
 
   @Override

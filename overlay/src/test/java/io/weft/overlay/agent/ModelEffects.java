@@ -59,6 +59,11 @@ final class ModelEffects implements HostEffects {
   }
 
   @Override
+  public void checkPort(NodeId peer, PeerAddress address) {
+    host.world.network.checkPort(host, peer, address);
+  }
+
+  @Override
   public SecureStream newStream(boolean client) {
     return new ModelStream(host.identity, client);
   }

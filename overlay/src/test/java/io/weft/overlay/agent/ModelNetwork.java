@@ -3,6 +3,7 @@ package io.weft.overlay.agent;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.transport.Transport;
 import io.weft.gossip.transport.TransportListener;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.control.HostInput;
@@ -80,6 +81,9 @@ final class ModelNetwork {
 
   /** Whether the machine of a crashed agent still responds. */
   boolean refusesDials;
+
+  /** Whether a cut stands for a stalled agent, whose kernel still accepts connections. */
+  boolean cutLeavesPortsOpen;
 
   ModelNetwork(VirtualClock clock, SortedMap<Integer, SimHost> hosts) {
     this.clock = clock;
@@ -179,6 +183,17 @@ final class ModelNetwork {
             target.put(new HostInput.Accepted(acceptedId, from.id, from.address));
           }
         });
+  }
+
+  void checkPort(SimHost from, NodeId peer, PeerAddress to) {
+    Object life = from.life();
+    SimHost target = at(to);
+    if (target != null && (cutLeavesPortsOpen || !isCut(from.number, target.number))) {
+      clock.afterMillis(2, () -> from.putIn(life, new HostInput.PortOpen(peer)));
+    } else {
+      clock.afterMillis(
+          Transport.PORT_SILENCE_MILLIS, () -> from.putIn(life, new HostInput.PortSilent(peer)));
+    }
   }
 
   private static void presentCertificate(SimHost from, SimHost to) {

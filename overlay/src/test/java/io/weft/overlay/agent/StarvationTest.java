@@ -80,17 +80,18 @@ class StarvationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"60, 0, false", "60, 15, true", "0, 0, true"})
+  @CsvSource({"60, 0, true, false", "60, 0, false, true", "60, 15, true, true", "0, 0, true, true"})
   void onlyAStartingPeerGetsMoreTimeUnderMildContention(
-      long waitMillis, int ageSeconds, boolean failsSoon) {
+      long waitMillis, int ageSeconds, boolean portOpen, boolean failsSoon) {
     HostInput usage = new HostInput.CpuUsage(20_000_000, waitMillis * 1_000_000);
     run(5, usage);
     world.joined(4, 1);
     run(ageSeconds, usage);
+    world.network.cutLeavesPortsOpen = portOpen;
     world.network.cut(4);
     run(20, usage);
     assertThat(world.get(2).saw("member-failed")).isEqualTo(failsSoon);
-    run(45, usage);
+    run(25, usage);
     assertThat(world.get(2).saw("member-failed")).isTrue();
   }
 

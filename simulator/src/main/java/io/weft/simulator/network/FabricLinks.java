@@ -2,6 +2,7 @@ package io.weft.simulator.network;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.gossip.transport.Transport;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.world.World;
 import java.util.ArrayList;
@@ -122,18 +123,25 @@ public final class FabricLinks {
     connect(from, linkId, address, null, true);
   }
 
-  /** Calls back if a TCP connection succeeds. The kernel accepts one even for a paused process. */
-  public void checkPort(int from, PeerAddress address, Runnable open) {
+  /**
+   * Reports whether a TCP connection succeeds. The kernel accepts one even for a paused process.
+   */
+  public void checkPort(int from, PeerAddress address, Runnable open, Runnable silent) {
     int to = addressing.hostAt(from, address.ip());
-    if (to == 0
-        || to == from
-        || !faults.tcpPasses(from, to)
-        || !address.equals(addressing.address(to))) {
-      return;
+    boolean accepts =
+        to != 0
+            && to != from
+            && faults.tcpPasses(from, to)
+            && address.equals(addressing.address(to))
+            && (hosts[to].door() == FabricHost.Door.OPEN
+                || hosts[to].door() == FabricHost.Door.FROZEN);
+    long openNanos = accepts ? 2 * fabric.latencies[from][to].median() : Long.MAX_VALUE;
+    long silentNanos = Transport.PORT_SILENCE_MILLIS * 1_000_000L;
+    if (accepts) {
+      world.after(openNanos, open::run);
     }
-    FabricHost.Door door = hosts[to].door();
-    if (door == FabricHost.Door.OPEN || door == FabricHost.Door.FROZEN) {
-      world.after(2 * fabric.latencies[from][to].median(), open::run);
+    if (openNanos > silentNanos) {
+      world.after(silentNanos, silent::run);
     }
   }
 

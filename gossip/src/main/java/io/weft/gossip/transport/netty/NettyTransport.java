@@ -297,17 +297,32 @@ public final class NettyTransport implements Transport {
   }
 
   /**
-   * Opens and closes a TCP connection without TLS. On success, calls back on a transport thread.
+   * Opens and closes a TCP connection without TLS. Calls back on a transport thread: {@code open}
+   * on success, and {@code silent} if there was none within {@link #PORT_SILENCE_MILLIS}. A late
+   * success is still reported.
    */
-  public void checkPort(PeerAddress to, Runnable open) {
-    connect(loops.next(), to, new ChannelInboundHandlerAdapter())
-        .addListener(
-            (ChannelFuture f) -> {
-              if (f.isSuccess()) {
-                f.channel().close();
-                open.run();
-              }
-            });
+  public void checkPort(PeerAddress to, Runnable open, Runnable silent) {
+    // One loop handles both, so a busy loop sees the connection before it sees the timeout.
+    EventLoop loop = loops.next();
+    ChannelFuture connected = connect(loop, to, new ChannelInboundHandlerAdapter());
+    connected.addListener(
+        (ChannelFuture f) -> {
+          if (f.isSuccess()) {
+            f.channel().close();
+            open.run();
+          }
+        });
+    Runnable report =
+        () -> {
+          if (!connected.isSuccess()) {
+            silent.run();
+          }
+        };
+    // The wait starts on the loop, after the connection attempt.
+    loop.execute(
+        () -> {
+          var unused = loop.schedule(report, PORT_SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+        });
   }
 
   private ChannelFuture connect(EventLoop loop, PeerAddress to, ChannelHandler handler) {

@@ -99,10 +99,14 @@ class NettyTransportTest extends TransportContract {
     try (var notListening = new Socket()) {
       notListening.bind(ANY_PORT.socketAddress());
       checker.checkPort(
-          new PeerAddress(ANY_PORT.ip(), notListening.getLocalPort()), () -> closed.complete(true));
-      checker.checkPort(neverStarted.localAddress(), () -> open.complete(true));
-      assertThat(await(open::isDone)).isTrue();
-      assertThat(closed).isNotDone();
+          new PeerAddress(ANY_PORT.ip(), notListening.getLocalPort()),
+          () -> closed.complete(false),
+          () -> closed.complete(true));
+      checker.checkPort(
+          neverStarted.localAddress(), () -> open.complete(true), () -> open.complete(false));
+      assertThat(await(() -> open.isDone() && closed.isDone())).isTrue();
+      assertThat(open).isCompletedWithValue(true);
+      assertThat(closed).isCompletedWithValue(true);
     }
   }
 

@@ -34,7 +34,10 @@ public interface HostEffects {
   /** Opens a link; null expects any member. */
   void dial(long linkId, PeerAddress to, @Nullable NodeId expected);
 
-  /** Opens and closes a TCP connection; a success returns as {@link HostInput.PortOpen}. */
+  /**
+   * Opens and closes a TCP connection; the result is a {@link HostInput.PortOpen} or a {@link
+   * HostInput.PortSilent}.
+   */
   default void checkPort(NodeId peer, PeerAddress address) {}
 
   /** Closes a link. */
@@ -151,7 +154,7 @@ public interface HostEffects {
    */
   default void saveInstance(Instance instance) {}
 
-  /** The wall clock, which only certificates depend on; 0 to go by the log's time. */
+  /** The wall clock, for certificates and the order of probes; 0 to go by the log's time. */
   default long wallMillis() {
     return 0;
   }

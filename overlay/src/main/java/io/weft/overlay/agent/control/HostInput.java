@@ -57,6 +57,9 @@ public interface HostInput {
   /** A {@link HostEffects#checkPort} succeeded. */
   record PortOpen(NodeId peer) implements HostInput {}
 
+  /** A {@link HostEffects#checkPort} has not succeeded in time; a {@link PortOpen} may follow. */
+  record PortSilent(NodeId peer) implements HostInput {}
+
   /** A member opened a link. */
   record Accepted(long linkId, NodeId peer, PeerAddress from) implements HostInput {}
 

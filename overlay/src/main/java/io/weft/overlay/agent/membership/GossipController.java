@@ -34,6 +34,7 @@ import io.weft.security.keyring.Opened;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -112,6 +113,12 @@ public final class GossipController implements Controller {
         @Override
         public void checkPort(NodeId suspect) {
           core.member(suspect).ifPresent(links::checkPort);
+        }
+
+        @Override
+        public OptionalLong wallMillis() {
+          long millis = context.out().wallMillis();
+          return millis == 0 ? OptionalLong.empty() : OptionalLong.of(millis);
         }
 
         @Override
@@ -247,6 +254,7 @@ public final class GossipController implements Controller {
     bus.on(Signal.LinkUp.class, l -> step(new GossipInput.LinkUp(l.peer())));
     bus.on(Signal.LinkDown.class, l -> step(new GossipInput.LinkDown(l.peer(), l.cause())));
     bus.on(HostInput.PortOpen.class, open -> core.portOpen(open.peer()));
+    bus.on(HostInput.PortSilent.class, silent -> core.portSilent(silent.peer()));
     bus.onChannel(Channel.GOSSIP, this::linkMessage);
   }
 

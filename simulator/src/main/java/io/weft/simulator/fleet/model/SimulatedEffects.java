@@ -109,7 +109,8 @@ final class SimulatedEffects implements HostEffects {
   public void checkPort(NodeId peer, PeerAddress address) {
     host.cpu().charge(CpuCost.MESSAGE);
     Runnable open = () -> host.put(life, new HostInput.PortOpen(peer));
-    then(() -> fabric().links().checkPort(host.number(), address, open));
+    Runnable silent = () -> host.put(life, new HostInput.PortSilent(peer));
+    then(() -> fabric().links().checkPort(host.number(), address, open, silent));
   }
 
   @Override
