@@ -81,6 +81,13 @@ def namespace(host, name=LAB):
     return f"{name}-e{host}"
 
 
+def stat(task: pathlib.Path) -> tuple[str, float]:
+    """The name and the CPU seconds of a process or thread."""
+    name, rest = (task / "stat").read_text().split("(", 1)[1].rsplit(")", 1)
+    fields = rest.split()
+    return name, (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
 def percentile(values, share):
     return values[min(len(values) - 1, int(share * len(values)))]
 
