@@ -185,7 +185,7 @@ final class SparseMeshTest {
 
   private void runStarved(SimHost host, int seconds) {
     for (int i = 0; i < seconds; i++) {
-      host.put(new HostInput.CpuUsage(5_000_000, 995_000_000));
+      host.put(new HostInput.CpuUsage(5_000_000, 200_000_000));
       world.run(1_000);
     }
   }
