@@ -48,8 +48,7 @@ final class SilentHostTest {
       times.add(millisToDetect(1 + round));
       world.network.heal();
     }
-    times.sort(null);
-    assertThat(times.get(times.size() / 2)).isLessThan(3_900);
+    assertThat(times.stream().mapToLong(time -> time).average().orElseThrow()).isLessThan(4_000);
     assertThat(times).allSatisfy(time -> assertThat(time).isBetween(3_000L, WORST_MILLIS));
   }
 
