@@ -45,7 +45,8 @@ final class AccusationQueue {
       return;
     }
     batching &= !(suspects.isEmpty() && queue.isEmpty());
-    Accusation accusation = withAccuser(item, accuser);
+    Suspect known = suspects.get(item.id());
+    Accusation accusation = withAccuser(known, item, accuser);
     if (failed) {
       suspects.remove(item.id());
     } else {
@@ -55,7 +56,7 @@ final class AccusationQueue {
       batching = true;
       suspects.values().forEach(suspect -> queue.put(suspect.id(), suspect.accusation()));
     }
-    if (batching) {
+    if (batching && (known == null || !known.accusation().equals(accusation))) {
       queue.put(item.id(), accusation);
     }
   }
@@ -74,8 +75,7 @@ final class AccusationQueue {
     }
   }
 
-  private Accusation withAccuser(MemberItem item, NodeId accuser) {
-    Suspect known = suspects.get(item.id());
+  private static Accusation withAccuser(@Nullable Suspect known, MemberItem item, NodeId accuser) {
     List<Integer> accusers = new ArrayList<>();
     if (known != null && known.accusation().compareVersion(item) == 0) {
       accusers.addAll(known.accusation().accusers());
@@ -100,7 +100,7 @@ final class AccusationQueue {
     }
     int reservedBytes = draft.remainingBytes() / 3;
     queue.offer(
-        limit,
+        limit - limit / 4, // member items carry the same accusations, and responses fill the gaps
         (subject, accusation) ->
             draft.add(accusation, reservedBytes)
                 ? TransmitQueue.Result.SENT
