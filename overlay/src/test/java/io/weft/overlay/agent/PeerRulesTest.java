@@ -63,6 +63,7 @@ class PeerRulesTest {
           BodyCase.KEYRING_ASK,
           BodyCase.KEYRING,
           BodyCase.FEED,
+          BodyCase.FEED_REQUEST,
           RpcTopic.EXPLAIN,
           RpcTopic.CONFIRM_OWNERS);
 

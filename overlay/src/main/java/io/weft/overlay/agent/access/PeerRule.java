@@ -38,7 +38,7 @@ public record PeerRule(Role role, @Nullable Budget budget) {
       case FORWARDED_JOIN, FORWARDED_JOIN_REPLY -> ADMINS; // a join reveals its token
       case SUBMIT -> limited(Budget.REQUESTS); // each command has its own rule
       case RANGE_REQUEST -> limited(Budget.REQUESTS); // only for a network in scope
-      case WATCH, RENEWAL_REQUEST, KEYRING_ASK -> limited(Budget.COSTLY_MESSAGES);
+      case WATCH, FEED_REQUEST, RENEWAL_REQUEST, KEYRING_ASK -> limited(Budget.COSTLY_MESSAGES);
       case KEYRING -> limited(Budget.COSTLY_MESSAGES); // only keys that the registry lists
       case FEED -> limited(Budget.FEED_BATCHES); // signed by a voter
       case HELLO -> MEMBERS; // a worker's neither stops a leader nor moves a voter

@@ -8,6 +8,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.proto.Entries;
 import io.weft.overlay.agent.proto.FeedBatch;
 import io.weft.overlay.agent.proto.RegistryMessage;
@@ -15,16 +16,19 @@ import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.SignedBatch;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
+import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Floods committed entries over a sparse mesh. The leader signs each batch, so a forwarder cannot
  * alter it, and every neighbour forwards it, so a single one cannot withhold it. A host that sees a
- * gap, or no heartbeat, falls back to watching a voter.
+ * gap requests the missing batches from a neighbour's {@link FeedHistory}. If that fails, or there
+ * is no heartbeat, it falls back to watching a voter.
  */
 public final class RegistryFeed implements Controller {
   private static final long HEARTBEAT_MILLIS = 2_500;
@@ -38,11 +42,16 @@ public final class RegistryFeed implements Controller {
   /** The batching interval, which limits the signatures that every host must verify. */
   private static final long BATCH_MILLIS = 50;
 
+  /** How long a neighbour has to fill a gap before another one is asked. */
+  private static final long REQUEST_MILLIS = 1_000;
+
   private static final ByteString PURPOSE = ByteString.copyFromUtf8("weft registry feed ");
   private static final Comparator<FeedBatch> AGE =
       Comparator.comparingLong(FeedBatch::getGeneration).thenComparingLong(FeedBatch::getSequence);
 
   private record Origin(OwnerKey key, FeedBatch newest) {}
+
+  private record Request(NodeId peer, long afterIndex, Deadline deadline) {}
 
   private final ClusterContext cluster;
   private final HostContext context;
@@ -50,6 +59,8 @@ public final class RegistryFeed implements Controller {
   private final ReplicationController replication;
   private final RecordSigner signer;
   private final Map<NodeId, Origin> origins = new TreeMap<>();
+  private final FeedHistory history = new FeedHistory(this::send);
+  private @Nullable Request request;
 
   /** The highest index in any batch; a new leader continues from here. */
   private long floodedIndex;
@@ -71,6 +82,13 @@ public final class RegistryFeed implements Controller {
   @Override
   public void subscribe(Bus bus) {
     bus.onMessage(BodyCase.FEED, (peer, message) -> receive(peer, message.getFeed()));
+    bus.onMessage(
+        BodyCase.FEED_REQUEST,
+        (peer, message) -> {
+          history.request(peer, message.getFeedRequest());
+          history.serve(floodedIndex);
+        });
+    bus.on(Signal.LinkDown.class, down -> history.cancel(down.peer()));
     bus.on(
         RegistryReplica.Applied.class,
         _ -> {
@@ -122,13 +140,14 @@ public final class RegistryFeed implements Controller {
       batch.setHashes(replication.hashes().published());
     }
     ByteString bytes = batch.build().toByteString();
-    forward(
-        context.self,
+    SignedBatch signed =
         SignedBatch.newBuilder()
             .setBatch(bytes)
             .setPublicKey(ByteString.copyFrom(signer.own().encoded()))
             .setSignature(ByteString.copyFrom(signer.sign(statement(bytes))))
-            .build());
+            .build();
+    history.add(entries, signed);
+    forward(context.self, signed);
   }
 
   private void receive(NodeId from, SignedBatch signed) {
@@ -144,6 +163,9 @@ public final class RegistryFeed implements Controller {
     Origin known = origins.get(origin);
     boolean fresh = known == null || AGE.compare(batch, known.newest()) > 0;
     Entries entries = batch.getEntries();
+    if (entries.getAfterIndex() > replica.index()) {
+      requestMissing(from); // even from an unknown origin, which may have become a voter in the gap
+    }
     if (!(fresh || extendsReplica(entries)) || !trusts(origin, entries)) {
       return;
     }
@@ -161,11 +183,13 @@ public final class RegistryFeed implements Controller {
     if (fresh) {
       origins.put(origin, new Origin(key, batch));
       origins.keySet().retainAll(replica.view().wantedVoters());
+      forward(from, signed); // an older batch goes only to the neighbours that request it
     } else if (replica.index() == before) {
       return;
     }
-    forward(from, signed);
     floodedIndex = Math.max(floodedIndex, EntryBatches.lastIndex(entries));
+    history.add(entries, signed);
+    history.serve(floodedIndex);
     replication.hashes().compare(origin, batch.getHashes());
     if (replica.index() >= floodedIndex) {
       replication.fedUntil(
@@ -173,6 +197,19 @@ public final class RegistryFeed implements Controller {
     } else {
       replication.feedHasGap();
     }
+  }
+
+  /** Asks one neighbour at a time, and a different one if the last has sent nothing. */
+  private void requestMissing(NodeId peer) {
+    Request last = request;
+    if (cluster.voters().engineFollows()
+        || (last != null && !context.passed(last.deadline()))
+        || (last != null && last.peer().equals(peer) && last.afterIndex() == replica.index())) {
+      return;
+    }
+    request = new Request(peer, replica.index(), context.timeout(REQUEST_MILLIS));
+    var message = RegistryMessage.newBuilder().setFeedRequest(replica.index());
+    cluster.links().send(peer, Channel.REGISTRY, message.build().toByteArray());
   }
 
   private boolean trusts(NodeId origin, Entries entries) {
@@ -195,6 +232,11 @@ public final class RegistryFeed implements Controller {
         cluster.links().send(neighbour, Channel.REGISTRY, message);
       }
     }
+  }
+
+  private void send(NodeId peer, SignedBatch signed) {
+    byte[] message = RegistryMessage.newBuilder().setFeed(signed).build().toByteArray();
+    cluster.links().send(peer, Channel.REGISTRY, message);
   }
 
   private static byte[] statement(ByteString batch) {

@@ -7,12 +7,14 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.control.Signal;
+import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.Entries;
 import io.weft.overlay.agent.proto.Entry;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Watch;
+import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -51,6 +53,9 @@ public final class ReplicationController implements Controller {
   private final WatchServer watchers;
   private final StateHashCheck hashes;
   private final ReplicaSaver saver;
+  private final WatchDelay delay;
+  private final Links links;
+  private final Directory directory;
 
   /**
    * The minimum interval between requests to fill a gap, since the missing entries may already be
@@ -98,6 +103,9 @@ public final class ReplicationController implements Controller {
     this.topology = cluster.topology();
     this.voters = cluster.voters();
     this.replica = cluster.replica();
+    this.links = cluster.links();
+    this.directory = cluster.directory();
+    this.delay = new WatchDelay(context);
     this.watchers = new WatchServer(cluster);
     this.saver = new ReplicaSaver(replica, context.storage);
     this.hashes = new StateHashCheck(context, cluster.links(), voters, replica);
@@ -240,6 +248,7 @@ public final class ReplicationController implements Controller {
   /** The {@link RegistryFeed} keeps the replica current, so no watch is needed until then. */
   void fedUntil(long nanos) {
     fedUntilNanos = nanos;
+    delay.fed();
     replica.isCurrent(context.now());
   }
 
@@ -367,6 +376,16 @@ public final class ReplicationController implements Controller {
       // Alternate with known voters, because a member may falsely claim a later epoch.
       boolean ofLater = later != null && (follows || turns % 2 == 1);
       NodeId next = ofLater ? later : voters.reachableVoter(turns);
+      if (next == null) {
+        delay.cutOff();
+      } else if (!ofLater && source == null && topology.isSparse() && !links.isUp(next)) {
+        long endNanos = delay.endNanos(directory.hosts().size());
+        if (endNanos > context.now()) {
+          // Retries sooner, since the next voter in turn may have a link already.
+          renewNanos = Math.min(endNanos, context.inMillis(REPEAT_MILLIS));
+          return;
+        }
+      }
       if (!Objects.equals(next, source)) {
         incoming.reset();
       }

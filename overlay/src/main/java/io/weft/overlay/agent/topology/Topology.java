@@ -177,6 +177,13 @@ public final class Topology implements Controller {
   /** Must see every change of a member that has not left. */
   public void memberChanged(Member member) {
     changed.add(member.id());
+    // Otherwise every host that wanted this member would dial it as soon as a partition heals.
+    if (member.state() == MemberState.FAILED
+        && !links.isUp(member.id())
+        && demands.remove(member.id()) != null) {
+      connecting.remove(member.id());
+      update(member.id());
+    }
     // A joining host learns of all members at once, and must count them before it dials.
     if (dials(member.id()) && replica.view().created()) {
       links.want(member);
