@@ -29,6 +29,9 @@ final class MemberEntry {
   /** When this node first learned of the member. */
   long addedNanos = NEVER;
 
+  /** Until when the member counts as having just returned from a failure. */
+  long returningUntilNanos = Long.MIN_VALUE;
+
   // Maintained by MemberIndex.
   @Nullable FailureState failureState;
   int position = -1;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Merging has two exceptions. Failures learned through anti-entropy may be stale, since both
  * sides of a healed partition list each other as failed. They only raise a suspicion, or just
- * notify the member if it was heard from recently. And items about this node go to {@link
- * LocalMember}.
+ * notify the member if it was heard from recently or the sender has just returned. And items about
+ * this node go to {@link LocalMember}.
  */
 final class Members {
   enum Source {
@@ -35,6 +35,9 @@ final class Members {
 
   /** Anti-entropy cannot make a suspect of a member heard from within this many probe intervals. */
   static final int EVIDENCE_INTERVALS = 4;
+
+  /** For this many probe intervals after a member's return, its table makes no suspects. */
+  static final int RETURN_INTERVALS = 30;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -199,7 +202,7 @@ final class Members {
     }
     MemberItem effective =
         source == Source.ANTI_ENTROPY
-            ? downgradeSynced(step, entry, reported)
+            ? downgradeSynced(step, entry, reported, sender)
             : downgradeFailure(entry, reported);
     if (effective == null) {
       return;
@@ -236,7 +239,8 @@ final class Members {
   }
 
   /** Downgrades an accusation learned through anti-entropy; null means ignore it. */
-  private @Nullable MemberItem downgradeSynced(Step step, MemberEntry entry, MemberItem item) {
+  private @Nullable MemberItem downgradeSynced(
+      Step step, MemberEntry entry, MemberItem item, NodeId sender) {
     boolean failure = item.state() == MemberState.FAILED || item.state() == MemberState.SUSPECT;
     if (!failure
         || !entry.present()
@@ -246,11 +250,18 @@ final class Members {
       return item;
     }
     long window = EVIDENCE_INTERVALS * config.probeIntervalMillis() * Step.NANOS_PER_MILLI;
-    if (entry.item.state() == MemberState.ALIVE && entry.heardWithin(step.nowNanos(), window)) {
+    if (entry.item.state() == MemberState.ALIVE
+        && (entry.heardWithin(step.nowNanos(), window) || wasCutOff(step, sender))) {
       hints.accuse(item);
       return null;
     }
     return item.with(MemberState.SUSPECT, null);
+  }
+
+  /** Whether the sender is returning from a partition, in which it saw this whole side fail. */
+  private boolean wasCutOff(Step step, NodeId sender) {
+    MemberEntry entry = table.get(sender);
+    return entry != null && (!entry.present() || step.nowNanos() < entry.returningUntilNanos);
   }
 
   private void add(Step step, MemberItem item, NodeId sender) {
@@ -337,6 +348,7 @@ final class Members {
     if (entry.present() && old.state() == MemberState.LEFT) {
       step.out().emit(new GossipEvent.MemberJoined(views.of(entry), cause));
     } else if (entry.present() && old.state() == MemberState.FAILED) {
+      entry.returningUntilNanos = step.in(RETURN_INTERVALS * config.probeIntervalMillis());
       step.out().emit(new GossipEvent.MemberRejoined(views.of(entry), cause));
     } else if (item.state() == MemberState.ALIVE && old.state() == MemberState.SUSPECT) {
       step.out().emit(new GossipEvent.MemberRefuted(views.of(entry), cause));

@@ -25,6 +25,12 @@ final class Reconnector {
   /** The oldest unacknowledged pings are forgotten beyond this. */
   static final int MAX_PENDING_PINGS = 1_024;
 
+  /**
+   * About this many members ping a seed that they have lost. Most members have the same seeds, and
+   * each response starts an exchange (INV-LOAD-2).
+   */
+  static final int SEED_PINGERS = 8;
+
   private static final int MAX_EXPONENT = 16;
 
   private static final class Seed {
@@ -36,6 +42,9 @@ final class Reconnector {
 
     /** Whether the table was searched, so that a null {@link #member} means that there is none. */
     boolean searched;
+
+    /** Whether a member was ever present at this address, and so is pinged when it fails. */
+    boolean reached;
   }
 
   private final GossipConfig config;
@@ -116,6 +125,7 @@ final class Reconnector {
     for (Map.Entry<PeerAddress, Seed> e : seeds.entrySet()) {
       Seed seed = e.getValue();
       if (hasPresentMember(e.getKey(), seed)) {
+        seed.reached = true;
         seed.tries = 0;
         seed.nextNanos = step.nowNanos();
       } else {
@@ -169,7 +179,10 @@ final class Reconnector {
   private void pingSeed(Step step, PeerAddress address, Seed seed) {
     seed.nextNanos = step.nowNanos() + backoffNanos(seed.tries);
     seed.tries = Math.min(seed.tries + 1, MAX_EXPONENT);
-    remember(prober.ping(step, address, null));
+    int size = members.clusterSize();
+    if (!seed.reached || size <= SEED_PINGERS || random.nextInt(size) < SEED_PINGERS) {
+      remember(prober.ping(step, address, null));
+    }
   }
 
   private void remember(long sequence) {

@@ -140,7 +140,23 @@ public final class Topology implements Controller {
     }
     Set<NodeId> before = Objects.requireNonNullElse(kept.put(purpose, now), Set.of());
     now.stream().filter(peer -> !before.contains(peer)).forEach(this::update);
-    before.stream().filter(peer -> !now.contains(peer)).forEach(this::demand);
+    before.stream().filter(peer -> !now.contains(peer)).forEach(this::release);
+  }
+
+  private void release(NodeId peer) {
+    if (directory.member(peer).filter(this::isLost).isPresent()) {
+      update(peer);
+    } else {
+      demand(peer);
+    }
+  }
+
+  /**
+   * Whether to stop dialling a member unless a controller keeps its link. Otherwise every host that
+   * once needed it would dial it when a partition heals (INV-LOAD-2).
+   */
+  private boolean isLost(Member member) {
+    return member.state() == MemberState.FAILED && !links.isUp(member.id());
   }
 
   /** Opens a link if necessary, and keeps it for {@link #DEMAND_MILLIS}. */
@@ -177,10 +193,7 @@ public final class Topology implements Controller {
   /** Must see every change of a member that has not left. */
   public void memberChanged(Member member) {
     changed.add(member.id());
-    // Otherwise every host that wanted this member would dial it as soon as a partition heals.
-    if (member.state() == MemberState.FAILED
-        && !links.isUp(member.id())
-        && demands.remove(member.id()) != null) {
+    if (isLost(member) && demands.remove(member.id()) != null) {
       connecting.remove(member.id());
       update(member.id());
     }

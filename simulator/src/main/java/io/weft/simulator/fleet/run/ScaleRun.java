@@ -12,7 +12,9 @@ import io.weft.simulator.scenario.Cuts;
 import io.weft.simulator.scenario.FaultSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,6 +32,9 @@ public final class ScaleRun {
   private static final long SECOND = 1_000_000_000L;
   private static final long PARTITION_MILLIS = 60_000;
   private static final double CORES_PER_AGENT = 0.5;
+
+  /** INV-LOAD-2: the busiest host's work in a heal is at most this multiple of the mean. */
+  private static final double MAX_HEAL_RATIO = 3;
 
   /** The tunnels that the checks opened expire within this time, and then their links. */
   private static final long EXPIRY_NANOS = 60 * SECOND;
@@ -67,7 +72,7 @@ public final class ScaleRun {
     return fleet.findings().violations();
   }
 
-  /** False failures and lost frames. These do not end the run, so its figures are complete. */
+  /** False failures, lost frames and an uneven heal. These do not end the run. */
   public List<Violation> damage() {
     return List.copyOf(damage);
   }
@@ -108,6 +113,9 @@ public final class ScaleRun {
             "frame-lost", phase, lost + " frames lost; the run's first: " + tunnels.firstLoss());
       }
     }
+    if (phase == Phase.HEAL && violations().isEmpty()) {
+      unevenLoad(figures).ifPresent(detail -> damaged("INV-LOAD-2", phase, detail));
+    }
     if (phase == Phase.IDLE) {
       rates.keySet().removeIf(name -> !name.startsWith("idle-"));
       figures.putAll(rates);
@@ -115,6 +123,20 @@ public final class ScaleRun {
       figures.put(Measures.CONVERGENCE, Objects.requireNonNull(rates.get(Measures.CONVERGENCE)));
     }
     return figures;
+  }
+
+  /** Checks INV-LOAD-2 on a heal's figures, for the busiest second and for the total. */
+  static Optional<String> unevenLoad(Map<String, Double> figures) {
+    for (String figure : List.of("peak-millicores", "work-millis")) {
+      double max = Objects.requireNonNull(figures.get(figure + "-max"));
+      double mean = Objects.requireNonNull(figures.get(figure + "-mean"));
+      if (max > MAX_HEAL_RATIO * mean) {
+        return Optional.of(
+            "%s is %d on the busiest host, against a mean of %d"
+                .formatted(figure, Math.round(max), Math.round(mean)));
+      }
+    }
+    return Optional.empty();
   }
 
   private void damaged(String kind, Phase phase, String detail) {

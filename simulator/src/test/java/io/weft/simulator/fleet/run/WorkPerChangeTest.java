@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -75,6 +76,13 @@ class WorkPerChangeTest {
         .as("hashes per change")
         .isLessThan(1);
     assertThat(steps(after)).as(report).isPositive().isLessThan(MAX_GROWTH * steps(before));
+  }
+
+  /** INV-LOAD-2. It shares these clusters, because forming them takes most of the time. */
+  @Test
+  void noHostDoesMuchMoreThanTheMeanInAHeal() {
+    assertThat(ScaleRun.unevenLoad(small.get("heal"))).as("%d hosts", SMALL).isEmpty();
+    assertThat(ScaleRun.unevenLoad(large.get("heal"))).as("%d hosts", LARGE).isEmpty();
   }
 
   private static boolean grew(double before, double after) {

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 public final class WorkTrial implements Supplier<Map<String, Map<String, Double>>>, RunObserver {
 
   private final int hosts;
+  private final FleetRun run;
   private final Fleet fleet;
   private final Map<String, Integer> events = new TreeMap<>();
 
@@ -29,7 +30,7 @@ public final class WorkTrial implements Supplier<Map<String, Map<String, Double>
     ScenarioResult parsed = Scenarios.parse("work.yaml", yaml(hosts));
     assertThat(parsed).isInstanceOf(ScenarioResult.Valid.class);
     Scenario scenario = ((ScenarioResult.Valid) parsed).scenario();
-    FleetRun run = new FleetRun(scenario, 1, this);
+    run = new FleetRun(scenario, 1, this);
     fleet = run.fleet;
     fleet.hosts().forEach(host -> host.kernel().audited(false)); // slow, and tested elsewhere
     run.schedule();
@@ -39,7 +40,7 @@ public final class WorkTrial implements Supplier<Map<String, Map<String, Double>
   private static String yaml(int hosts) {
     return """
       hosts: %1$d
-      duration: 100s
+      duration: 150s
       config: {mesh: {fullMeshLimit: 24}}
       faults:
         - {at: 3s, join: {hosts: %3$s}}
@@ -52,6 +53,7 @@ public final class WorkTrial implements Supplier<Map<String, Map<String, Double>
         - {at: 61s, attach: {network: all, perHost: 1, hosts: [12]}}
         - {at: 62s, every: 100s, churn: {network: all, fraction: 0.001}}
         - {at: 66s, rotateTunnelKeys: {}}
+        - {at: 95s, createNetwork: {name: missed, subnet: 10.64.0.0/16}}
       """
         .formatted(hosts + 2, hosts + 1, IntStream.rangeClosed(4, hosts).boxed().toList());
   }
@@ -61,7 +63,7 @@ public final class WorkTrial implements Supplier<Map<String, Map<String, Double>
     events.merge(kind, 1, Integer::sum);
   }
 
-  /** By kind of change, the mean work of one host for one change. */
+  /** By kind of change, the mean work of one host for one change; and the figures of a heal. */
   @Override
   public Map<String, Map<String, Double>> get() {
     runUntil(25);
@@ -81,6 +83,7 @@ public final class WorkTrial implements Supplier<Map<String, Map<String, Double>
     assertThat(events.get("key-rotated")).isGreaterThan(hosts);
     work.put("join", measure(2, 84));
     assertThat(fleet.hosts()).allMatch(host -> host.core().members().size() == hosts + 2);
+    work.put("heal", HealTrial.measure(run));
     return work;
   }
 
