@@ -250,8 +250,13 @@ final class Members {
       return item;
     }
     long window = EVIDENCE_INTERVALS * config.probeIntervalMillis() * Step.NANOS_PER_MILLI;
-    if (entry.item.state() == MemberState.ALIVE
-        && (entry.heardWithin(step.nowNanos(), window) || wasCutOff(step, sender))) {
+    if (entry.item.state() == MemberState.ALIVE && wasCutOff(step, sender)) {
+      // Still shows that the network, not this node, is at fault.
+      damper.onPeerAccused(step.nowNanos(), index.presentOrFailedCount());
+      hints.accuse(item);
+      return null;
+    }
+    if (entry.item.state() == MemberState.ALIVE && entry.heardWithin(step.nowNanos(), window)) {
       hints.accuse(item);
       return null;
     }

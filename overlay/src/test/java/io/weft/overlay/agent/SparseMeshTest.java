@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.HostInput;
@@ -87,6 +88,41 @@ final class SparseMeshTest {
                 || to != far.number
                 || !neighbours.contains(world.get(from));
     createAndAwait("fetched");
+  }
+
+  @Test
+  void missedBatchesComeFromANeighbourOnce() {
+    world.network.filter = (_, to, channel, _) -> to != far.number || channel != Channel.REGISTRY;
+    List<String> missed = List.of("red", "green", "blue");
+    for (String network : missed) {
+      world.submit(leader.number, CreateNetwork.named(network));
+      world.run(200);
+    }
+    assertThat(far.core().registry().network("red")).isEmpty();
+
+    List<RegistryMessage> received = new ArrayList<>();
+    world.network.filter =
+        (_, to, channel, bytes) -> {
+          if (to == far.number && channel == Channel.REGISTRY) {
+            received.add(parse(RegistryMessage.parser(), ByteString.copyFrom(bytes)));
+          }
+          return true;
+        };
+    world.run(10_000);
+    assertThat(missed).allMatch(network -> far.core().registry().network(network).isPresent());
+    assertThat(received).allMatch(RegistryMessage::hasFeed);
+    assertThat(received.stream().map(m -> parse(FeedBatch.parser(), m.getFeed().getBatch())))
+        .filteredOn(batch -> batch.getEntries().getEntryCount() > 0)
+        .hasSameSizeAs(missed);
+    assertOnlyStandingLinks();
+  }
+
+  private static <T> T parse(Parser<T> parser, ByteString bytes) {
+    try {
+      return parser.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
   }
 
   @Test
