@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -58,7 +59,10 @@ record GenerationFile(Path path) {
     SecretFiles.createDirectory(spareDirectory());
     for (Path spare : spares()) {
       if (!Files.exists(spare)) {
-        Files.createFile(spare); // not synced: losing a spare only skips generations
+        // Not synced, since losing a spare only skips generations.
+        Files.createFile(
+            spare,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       }
     }
   }
