@@ -21,8 +21,8 @@ final class MemberEntry {
 
   private static final long STARTUP_NANOS = 60_000 * Step.NANOS_PER_MILLI;
 
-  /** How long a late ack counts as a stall; short, because any long GC pause causes one. */
-  private static final long LATE_ACK_MEMORY_NANOS = 10_000 * Step.NANOS_PER_MILLI;
+  /** How long a late response counts as a stall; short, because any long GC pause causes one. */
+  private static final long LATE_RESPONSE_MEMORY_NANOS = 10_000 * Step.NANOS_PER_MILLI;
 
   MemberItem item;
 
@@ -156,8 +156,13 @@ final class MemberEntry {
   /** Records an ack that came late, unless the path is known to be that slow. */
   void ackedLate(long nowNanos, long limitMillis) {
     if (pathRttMillis() < limitMillis) {
-      stalledUntilNanos = Math.max(stalledUntilNanos, nowNanos + LATE_ACK_MEMORY_NANOS);
+      respondedLate(nowNanos);
     }
+  }
+
+  /** Records a sign that the member runs, but slowly: a late ack, or a refutation. */
+  void respondedLate(long nowNanos) {
+    stalledUntilNanos = Math.max(stalledUntilNanos, nowNanos + LATE_RESPONSE_MEMORY_NANOS);
   }
 
   boolean heardWithin(long nowNanos, long nanos) {

@@ -356,6 +356,10 @@ final class Members {
       entry.returningUntilNanos = step.in(RETURN_INTERVALS * config.probeIntervalMillis());
       step.out().emit(new GossipEvent.MemberRejoined(views.of(entry), cause));
     } else if (item.state() == MemberState.ALIVE && old.state() == MemberState.SUSPECT) {
+      if (item.generation() == old.generation()) {
+        // Only its probers see a late ack, and the suspicion may end before the port check.
+        entry.respondedLate(step.nowNanos());
+      }
       step.out().emit(new GossipEvent.MemberRefuted(views.of(entry), cause));
     } else if (item.state() == MemberState.ALIVE) {
       step.out().emit(updated(entry, old, cause));

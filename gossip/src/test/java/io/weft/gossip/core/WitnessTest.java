@@ -168,7 +168,10 @@ class WitnessTest implements GossipEffects {
     assertThat(stateOf(9)).isEqualTo(MemberState.FAILED);
   }
 
-  /** The signs are a silent or open port, a message from the suspect, and an earlier late ack. */
+  /**
+   * The signs are a silent or open port, a message from the suspect, and an earlier late ack or
+   * refutation.
+   */
   @ParameterizedTest
   @CsvSource({
     "silent, 2",
@@ -177,7 +180,9 @@ class WitnessTest implements GossipEffects {
     "silent open, 4",
     "open heard, 36",
     "late open, 12",
-    "late silent, 2"
+    "late silent, 2",
+    "refuted open, 12",
+    "refuted silent, 2"
   })
   void signsOfAStalledProcessSetTheTimeToRefute(String signs, double seconds) {
     among(5, new Random(1));
@@ -185,10 +190,18 @@ class WitnessTest implements GossipEffects {
     roundTripNanos = signs.contains("late") ? 450 * MILLI : MILLI;
     run(4);
     roundTripNanos = MILLI;
+    MemberItem alive =
+        new MemberItem(Cluster.id(5), "n5", Cluster.address(5), MemberState.ALIVE, 0, 1, null);
+    if (signs.contains("refuted")) {
+      hear(2, new Body.News(), accused(5, MemberState.SUSPECT, 2));
+      run(0.1);
+      alive = new MemberItem(alive.id(), "n5", alive.address(), MemberState.ALIVE, 1, 1, null);
+      hear(2, new Body.News(), alive);
+    }
     run(1);
     silent.add(5);
     for (int accuser = 2; accuser <= 4; accuser++) {
-      hear(accuser, new Body.News(), accused(5, MemberState.SUSPECT, accuser));
+      hear(accuser, new Body.News(), alive.with(MemberState.SUSPECT, Cluster.id(accuser)));
     }
     run(1.6);
     if (signs.contains("silent")) {
