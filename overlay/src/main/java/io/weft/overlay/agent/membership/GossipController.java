@@ -254,8 +254,15 @@ public final class GossipController implements Controller {
     bus.on(Signal.LinkUp.class, l -> step(new GossipInput.LinkUp(l.peer())));
     bus.on(Signal.LinkDown.class, l -> step(new GossipInput.LinkDown(l.peer(), l.cause())));
     bus.on(HostInput.PortOpen.class, open -> core.portOpen(open.peer()));
-    bus.on(HostInput.PortSilent.class, silent -> core.portSilent(silent.peer()));
+    bus.on(HostInput.PortSilent.class, silent -> portSilent(silent.peer()));
     bus.onChannel(Channel.GOSSIP, this::linkMessage);
+  }
+
+  /** A peer behind a NAT or a relay may have a silent port even while it runs. */
+  private void portSilent(NodeId peer) {
+    if (!routing.behindNat(peer) && links.relayedLink(peer) < 0) {
+      core.portSilent(peer);
+    }
   }
 
   private void linkMessage(NodeId peer, byte[] bytes) {

@@ -11,12 +11,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A suspect gets more time only if it is slow but running, and that time is limited (INV-MEM-1).
  */
 @Tag("ci")
 final class StarvedPeerTest {
+  private record Event(double seconds, String kind, int host) {}
+
   /** Its first silence looks like a freeze, so each of the four others may fail it once. */
   @Test
   void aStarvedHostDoesNotFlap() {
@@ -26,6 +29,31 @@ final class StarvedPeerTest {
   @Test
   void aStarvedHostThatStillSendsIsNotFailed() {
     assertThat(secondsUntilFailures("cpu: {hosts: [5], cores: 0.0025}")).isEmpty();
+  }
+
+  /** Whether the first silence outlasts the timeout depends on the seed; later ones must not. */
+  @ParameterizedTest
+  @ValueSource(longs = {4, 5, 6})
+  void aStarvedHostThatHasRefutedIsNotFailed(long seed) {
+    List<Event> events = run("", "cpu: {hosts: [5], cores: 0.002}", "", seed);
+    for (int host = 1; host <= 4; host++) {
+      int observer = host;
+      assertThat(
+              events.stream()
+                  .filter(event -> event.host() == observer && event.seconds() > 0)
+                  .map(Event::kind)
+                  .dropWhile(kind -> !kind.equals("member-alive") && !kind.endsWith("rejoined")))
+          .isNotEmpty()
+          .doesNotContain("member-failed");
+    }
+  }
+
+  /** Its port is silent even while it runs, so that must not shorten its time to refute. */
+  @Test
+  void aHostBehindANatKeepsTheOrdinaryTimeout() {
+    List<Event> events = run("nats: [{hosts: [5]}]", "pause: {hosts: [5]}", "", 1);
+    assertThat(firstSeconds(events, "member-failed") - firstSeconds(events, "member-suspect"))
+        .isGreaterThan(2.49);
   }
 
   @ParameterizedTest
@@ -64,29 +92,46 @@ final class StarvedPeerTest {
   }
 
   private static List<Double> secondsUntilFailures(String fault, String earlierStep) {
+    return run("", fault, earlierStep, 1).stream()
+        .filter(event -> event.kind().equals("member-failed"))
+        .map(Event::seconds)
+        .toList();
+  }
+
+  private static double firstSeconds(List<Event> events, String kind) {
+    return events.stream()
+        .filter(event -> event.seconds() > 0 && event.kind().equals(kind))
+        .findFirst()
+        .orElseThrow()
+        .seconds();
+  }
+
+  /** The events of hosts 1 to 4, timed from the start of the fault. */
+  private static List<Event> run(String setting, String fault, String earlierStep, long seed) {
     String text =
         """
         name: starved-peer
         duration: 55s
         hosts: 5
+        %s
         faults:
           %s
           - {at: 20s, for: 30s, %s}
         expect: {convergedWithin: 60s, invariants: all}
         """
-            .formatted(earlierStep, fault);
-    List<Double> seconds = new ArrayList<>();
+            .formatted(setting, earlierStep, fault);
+    List<Event> events = new ArrayList<>();
     RunObserver observer =
         new RunObserver() {
           @Override
           public void event(long atNanos, String kind, int host, String detail) {
-            if (kind.equals("member-failed") && host != 5) {
-              seconds.add(atNanos / 1e9 - 20);
+            if (host != 5) {
+              events.add(new Event(atNanos / 1e9 - 20, kind, host));
             }
           }
         };
     var scenario = Overrides.apply(text, "starved-peer", Map.of());
-    assertThat(FleetRun.run(scenario, 1, observer).violations()).isEmpty();
-    return seconds;
+    assertThat(FleetRun.run(scenario, seed, observer).violations()).isEmpty();
+    return events;
   }
 }
