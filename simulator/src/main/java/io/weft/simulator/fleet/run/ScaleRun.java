@@ -34,7 +34,7 @@ public final class ScaleRun {
   private static final double CORES_PER_AGENT = 0.5;
 
   /** INV-LOAD-2: the busiest host's work in a heal is at most this multiple of the mean. */
-  private static final double MAX_HEAL_RATIO = 3;
+  static final double MAX_HEAL_RATIO = 3;
 
   /** The tunnels that the checks opened expire within this time, and then their links. */
   private static final long EXPIRY_NANOS = 60 * SECOND;
@@ -114,7 +114,7 @@ public final class ScaleRun {
       }
     }
     if (phase == Phase.HEAL && violations().isEmpty()) {
-      unevenLoad(figures).ifPresent(detail -> damaged("INV-LOAD-2", phase, detail));
+      unevenLoad(figures, MAX_HEAL_RATIO).ifPresent(detail -> damaged("INV-LOAD-2", phase, detail));
     }
     if (phase == Phase.IDLE) {
       rates.keySet().removeIf(name -> !name.startsWith("idle-"));
@@ -126,11 +126,11 @@ public final class ScaleRun {
   }
 
   /** Checks INV-LOAD-2 on a heal's figures, for the busiest second and for the total. */
-  static Optional<String> unevenLoad(Map<String, Double> figures) {
+  static Optional<String> unevenLoad(Map<String, Double> figures, double ratio) {
     for (String figure : List.of("peak-millicores", "work-millis")) {
       double max = Objects.requireNonNull(figures.get(figure + "-max"));
       double mean = Objects.requireNonNull(figures.get(figure + "-mean"));
-      if (max > MAX_HEAL_RATIO * mean) {
+      if (max > ratio * mean) {
         return Optional.of(
             "%s is %d on the busiest host, against a mean of %d"
                 .formatted(figure, Math.round(max), Math.round(mean)));

@@ -30,6 +30,12 @@ class WorkPerChangeTest {
    */
   private static final double NOISE_STEPS = (LARGE - SMALL) * 0.8;
 
+  /**
+   * Stricter than INV-LOAD-2, to catch a load that grows with the cluster. If every cut-off host
+   * dials the voters, their peak at 200 hosts is still only 2.8 times the mean.
+   */
+  private static final double LARGE_HEAL_RATIO = 2.25;
+
   private static Map<String, Map<String, Double>> small;
   private static Map<String, Map<String, Double>> large;
 
@@ -81,8 +87,12 @@ class WorkPerChangeTest {
   /** INV-LOAD-2. It shares these clusters, because forming them takes most of the time. */
   @Test
   void noHostDoesMuchMoreThanTheMeanInAHeal() {
-    assertThat(ScaleRun.unevenLoad(small.get("heal"))).as("%d hosts", SMALL).isEmpty();
-    assertThat(ScaleRun.unevenLoad(large.get("heal"))).as("%d hosts", LARGE).isEmpty();
+    assertThat(ScaleRun.unevenLoad(small.get("heal"), ScaleRun.MAX_HEAL_RATIO))
+        .as("%d hosts", SMALL)
+        .isEmpty();
+    assertThat(ScaleRun.unevenLoad(large.get("heal"), LARGE_HEAL_RATIO))
+        .as("%d hosts", LARGE)
+        .isEmpty();
   }
 
   private static boolean grew(double before, double after) {
