@@ -199,20 +199,19 @@ class OtlpExporterTest {
     for (double[] readings : new double[][] {{100, 130}, {0, 150, 5}, {0}, {12}}) {
       var page = new SimpleMeterRegistry();
       var meters = new CompositeMeterRegistry().add(page);
+      // One long step: Micrometer repeats a step's delta if its export is delayed into the next.
       var exporter =
-          new OtlpExporter(
-                  settings("temporality: delta", "OTEL_METRIC_EXPORT_INTERVAL=400"), meters)
+          new OtlpExporter(settings("temporality: delta"), meters)
               .continuing(directory.resolve("readings"), page);
       var denied = new CounterFamily(meters, "weft.policy.denied.packets", "", "policy");
-      exporter.start(() -> {});
       for (double reading : readings) {
         denied.update(Map.of("db", (long) reading));
-        total += delta(requests.take()) + delta(requests.take());
+        for (var registry : meters.getRegistries()) {
+          registry.get("weft.policy.denied.packets").functionCounter().count(); // as a poll does
+        }
       }
       exporter.close();
-      while (!requests.isEmpty()) {
-        total += delta(requests.take());
-      }
+      total += delta(requests.take());
     }
     assertThat(total).isEqualTo(150 + 12);
   }
