@@ -236,7 +236,8 @@ class BroadcastsTest {
     RecordStore store =
         new RecordStore(new CheapSigner(Cluster.id(1)), TIMEOUT_NANOS, new Buckets(), schedule);
     Disseminator updates = new Disseminator(config, Cluster.id(1), store, broadcasts, schedule);
-    fire("a");
+    // Too large for the bytes that member updates leave over.
+    broadcasts.fire(Items.id(1), 1, "a", new byte[200], null, false);
     int messages = 0;
     List<String> names = List.of();
     Random random = new Random(1);
