@@ -379,7 +379,7 @@ public final class ReplicationController implements Controller {
       if (next == null) {
         delay.cutOff();
       } else if (!ofLater && source == null && topology.isSparse() && !links.isUp(next)) {
-        long endNanos = delay.endNanos(directory.hosts().size());
+        long endNanos = delay.endNanos(directory.hosts().size(), replica.ageMillis(context.now()));
         if (endNanos > context.now()) {
           // Retries sooner, since the next voter in turn may have a link already.
           renewNanos = Math.min(endNanos, context.inMillis(REPEAT_MILLIS));

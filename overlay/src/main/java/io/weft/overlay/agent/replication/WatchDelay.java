@@ -15,6 +15,7 @@ final class WatchDelay {
   /** After a partition, the time for a neighbour's link to reopen and deliver a heartbeat. */
   private static final long RECONNECT_MILLIS = 5_000;
 
+  private static final long HANDSHAKE_MILLIS = 1_000;
   private static final long NOT_STARTED = Long.MIN_VALUE;
 
   private final HostContext context;
@@ -39,12 +40,18 @@ final class WatchDelay {
   }
 
   /** When the link may open; the first call starts the delay. A starting host does not wait. */
-  long endNanos(int hosts) {
+  long endNanos(int hosts, long ageMillis) {
     if (everFed && endNanos == NOT_STARTED) {
-      long spread = Math.min(MAX_SPREAD_MILLIS, MILLIS_PER_HOST * hosts);
+      long spread = spreadMillis(hosts, ageMillis, cutOff);
       endNanos =
           context.inMillis((cutOff ? RECONNECT_MILLIS : 0) + context.random.nextLong(spread + 1));
     }
     return endNanos;
+  }
+
+  /** A host that can reach a voter must hear from it before it would report a lost quorum. */
+  static long spreadMillis(int hosts, long ageMillis, boolean cutOff) {
+    long left = ReplicationController.SILENT_MILLIS - HANDSHAKE_MILLIS - ageMillis;
+    return Math.clamp(cutOff ? MAX_SPREAD_MILLIS : left, 0, MILLIS_PER_HOST * hosts);
   }
 }
