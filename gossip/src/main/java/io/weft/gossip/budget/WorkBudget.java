@@ -85,6 +85,11 @@ public final class WorkBudget {
     return recentWaitNanos > Math.max(recentRunNanos, BASE_RUN_NANOS);
   }
 
+  /** The largest stretch while this host {@linkplain #isContended is contended}, otherwise 1. */
+  public int startupStretch() {
+    return isContended() ? MAX_STRETCH : 1;
+  }
+
   /** The factor for costs. Quadratic, so that work falls faster than the CPU share. */
   public int price() {
     return Math.min(stretch * stretch, MAX_PRICE);
