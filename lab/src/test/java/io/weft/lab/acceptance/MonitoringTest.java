@@ -85,7 +85,12 @@ class MonitoringTest {
         .applyPolicy(
             new PolicyView(
                 "db-from-web", "shop", new TreeMap<>(Map.of("app", "db")), List.of(rule)));
-    until("the policy denies pings", () -> !lab.pings(web, db));
+    // A ping can also time out before the policy is in force.
+    until(
+        "the policy denies pings",
+        () ->
+            !lab.pings(web, db)
+                && lab.client(1).policies().denied().values().stream().anyMatch(n -> n > 0));
     Path worker = lab.lab().newEndpointNamespace();
     lab.client(1)
         .attach(
