@@ -52,7 +52,8 @@ final class DnsCommandTest {
     assertThat(lab.client(2).get("/v1/events", JsonNode.class).toString())
         .contains("dns-record-added");
 
-    assertThat(dns(lab, 2, "add rrsets db MX mail")).hasLineCount(1).contains("use A, AAAA");
+    assertThat(dns(lab, 2, "add rrsets db HINFO mail")).hasLineCount(1).contains("use A, AAAA");
+    assertThat(dns(lab, 2, "add rrsets db MX mail")).hasLineCount(1).contains("PREFERENCE HOST");
     assertThat(dns(lab, 0, "rm rrsets db A 192.0.2.7")).hasLineCount(12).doesNotContain(".7");
     assertThat(dns(lab, 0, "add rrsets db A 192.0.2.99 --replace")).hasLineCount(2);
     dns(lab, 0, "forward rrsets corp.example 192.0.2.53:5353");
