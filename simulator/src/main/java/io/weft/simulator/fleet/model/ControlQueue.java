@@ -104,6 +104,8 @@ final class ControlQueue {
   private void receive(HostInput input) {
     if (isDatagram(input)) {
       host.cpu().charge(CpuCost.DATAGRAM);
+    } else if (input instanceof HostInput.Message) {
+      host.cpu().charge(CpuCost.DISPATCH);
     }
   }
 

@@ -12,6 +12,11 @@ public enum CpuCost {
   /** One datagram, sent or received. */
   DATAGRAM(200, 170),
   MESSAGE(520, 280),
+  /**
+   * The core's handling of one received link message, which batching does not save. It is fitted to
+   * {@code bench/cluster/heal}, whose agents mostly interpret this code, so it has no warm value.
+   */
+  DISPATCH(1_200, 1_200),
   /** One signature, created or verified. */
   SIGNATURE(2_600, 1_300),
   KEY_EXCHANGE(14_000, 3_000),
