@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The matrix, for a nightly that picks tests by their tag. {@code -Dweft.matrix} names the folder,
- * in which it goes on where it was; {@code -Dweft.matrix.options} holds further options of {@code
- * weft chaos matrix}, by spaces.
+ * Runs the chaos matrix, for nightly builds that select tests by tag. {@code -Dweft.matrix} names
+ * the directory in which the run is saved and resumed. {@code -Dweft.matrix.options} holds further
+ * options of {@code weft chaos matrix}, separated by spaces.
  */
 @Tag("chaos")
 @Tag("matrix")
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MatrixChaosTest {
   static final String FOLDER = "weft.matrix";
 
-  /** 'flood' is the soak's. */
+  /** Omits the flood workload, which only the soak test runs. */
   private static Stream<String> workloads() {
     return Workloads.all().stream().map(Workload::name).filter(name -> !name.equals("flood"));
   }

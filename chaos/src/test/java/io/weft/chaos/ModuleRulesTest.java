@@ -375,7 +375,7 @@ class ModuleRulesTest {
         .check(classes);
   }
 
-  /** Else only a soak of hours would show that the calls are gone. */
+  /** No other quick test would fail if these calls were removed. */
   @Test
   void long_running_processes_release_memory() {
     classes()

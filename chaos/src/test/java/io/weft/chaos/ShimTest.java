@@ -33,13 +33,13 @@ final class ShimTest {
     Needs.iptables();
   }
 
-  /** A soak lost two datagrams as a shim was lifted: no replay window waits for ever. */
+  /** Held frames must leave first, or newer ones would push them out of the replay window. */
   @Test
   void removingTheShimDoesNotReorderQueuedFrames() throws Exception {
     inOrderWhenLifted(Impairment.DELAY, new SplittableRandom(1), () -> {});
   }
 
-  /** As in that soak: it only copies, but has had no processor, and the kernel holds the rest. */
+  /** The same holds for frames that the kernel has queued for a shim that is starved of CPU. */
   @Test
   void norIsWhatItHasNotYetTaken() throws Exception {
     CompletableFuture<Long> drawn = new CompletableFuture<>();

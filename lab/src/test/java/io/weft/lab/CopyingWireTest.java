@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The kernel's ESP decrypts where a packet lies, and a capture that shared those pages found them
- * in clear. That needs ESP; that pages are shared shows as well by a file that changes once sent.
+ * The kernel's ESP decrypts in place, so a capture that shares a packet's pages would show
+ * plaintext. This test needs no ESP: it detects shared pages by changing a file after sending it.
  */
 final class CopyingWireTest {
   private static final int BYTES = 1_000;

@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * and a peer that is behind pulls the rest. The sender offers until every peer has acknowledged.
  * Other members offer to random peers, in case the sender is gone or unreachable.
  *
+ * <p>An event has two counters. Its <em>position</em> counts the sender's events from 1 without
+ * gaps, and is what offers and pulls refer to. Its <em>number</em> identifies it in gossip: queries
+ * use up numbers too, and an event that was not gossiped has number 0. A gossiped event carries
+ * only its number, so a replica remembers that number to avoid delivering the event again when a
+ * pull brings it.
+ *
  * <p>A restricted peer is {@linkplain RestrictedClaims#believes believed} only about its own
  * events. Its offer of others is a <em>hint</em>: it changes no replica, and starts a pull from the
  * owner or an unrestricted peer.

@@ -89,7 +89,10 @@ final class Outbox {
     transmit(step, route, receiver, draft.encode(body));
   }
 
-  /** Sends the body without updates or this node's item, since it may fill a datagram. */
+  /**
+   * Sends a body that may fill the whole datagram, so it omits the piggybacked updates and the
+   * sender's own member item.
+   */
   void sendAlone(Step step, MemberEntry to, Body body) {
     MessageBuilder draft = new MessageBuilder(codec, null, body, budgetBytes(to.id()));
     transmit(step, routeTo(to), to.id(), draft.encode(body));

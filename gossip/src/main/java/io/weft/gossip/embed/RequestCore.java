@@ -142,14 +142,23 @@ final class RequestCore {
     final NodeId peer;
     final RequestStream stream = new RequestStream();
     State state = State.UNUSED;
+
+    /** Whether the link takes no new outbound requests, and closes once both sides are done. */
     boolean draining;
+
+    /** Whether this side has told the peer that its last request on a draining link has ended. */
     boolean finished;
 
     /** Whether a handler has been started for a request on this link. */
     boolean served;
 
+    /** The number of this side's requests that await a response. */
     int outbound;
+
+    /** The number of the peer's requests that await a handler's result. */
     int inbound;
+
+    /** The total payload of the inbound requests. */
     long inboundBytes;
 
     Link(long id, NodeId peer) {

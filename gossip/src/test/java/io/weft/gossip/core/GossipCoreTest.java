@@ -332,7 +332,7 @@ class GossipCoreTest {
     assertThat(cluster.largestDatagram).isLessThanOrEqualTo(cluster.config.datagramBudgetBytes());
   }
 
-  /** Seeds 300528 and 300614 of the random scenario: a budget of 1400 on a path of 1400. */
+  /** Records must still spread on a path that drops datagrams of the configured size. */
   @Test
   void aPathThatLosesLargeDatagramsKeepsNobodyBehindINVSYN1() {
     Cluster cluster = new Cluster(24).start(12);
@@ -344,7 +344,7 @@ class GossipCoreTest {
     assertThat(cluster.get(9).read(2, "ep/1")).hasSize(300);
   }
 
-  /** Seed 301202 of the random scenario: all but one had moved while the host was away. */
+  /** A returning member must reach its one live seed, however many of the others have moved. */
   @Test
   void deadSeedsDoNotStarveALiveSeed_INV_MEM_5() {
     Cluster cluster = new Cluster(25);

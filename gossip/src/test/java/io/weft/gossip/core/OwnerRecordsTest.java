@@ -78,7 +78,7 @@ class OwnerRecordsTest {
     assertThat(owner.visible("")).hasSize(OwnerRecords.MAX_RECORDS);
   }
 
-  /** Found by the simulator, random seed 625499588085. */
+  /** A replica that is catching up must not take a deleted record from an outdated peer. */
   @Test
   void staleReplicaDoesNotResurrectADeletedRecord_INV_SYN_2() {
     owner.write(0, "first", VALUE);
@@ -211,7 +211,7 @@ class OwnerRecordsTest {
     assertThat(other.staleDeadlineNanos()).isEqualTo(TIMEOUT_NANOS);
   }
 
-  /** Found by the matrix under 'evict': an endpoint that was given up was shown for 45 s more. */
+  /** Peers keep showing the previous generation's records, but not one that was deleted. */
   @Test
   void recordDeletedJustBeforeANewGenerationStaysDeleted() {
     owner.write(0, "stays", VALUE);
@@ -228,8 +228,8 @@ class OwnerRecordsTest {
   }
 
   /**
-   * Who relays the beginning of a new life knows of no more. Found by the simulator, random seed
-   * 90000007: endpoints were out of reach for a moment when an agent had started again (INV-NET-4).
+   * A relay may hold only the start of a new generation. The previous generation's records must
+   * stay visible, or a restart would make endpoints unreachable (INV-NET-4).
    */
   @Test
   void partialNewGenerationHidesNoRecordsOfThePreviousOne() {

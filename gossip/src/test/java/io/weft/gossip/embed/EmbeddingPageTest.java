@@ -86,7 +86,7 @@ class EmbeddingPageTest {
         .anyMatch(l -> l.contains("name=web-2") && l.contains("state=LEFT"));
   }
 
-  /** Such a wait once lasted until CI was ended, and told nothing. */
+  /** A program that cannot start must fail the test with its error, instead of hanging it. */
   @Test
   @Tag("slow")
   void exampleDoesNotWaitForAMemberWhosePortIsTaken() throws Exception {

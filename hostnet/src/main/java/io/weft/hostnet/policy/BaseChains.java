@@ -22,7 +22,30 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Assembles a table: which hook runs which rules. Both families number their hooks alike. */
+/**
+ * Assembles a table: which hook runs which rules. The bridge and inet families number their hooks
+ * alike.
+ *
+ * <p>On a host with a policy, a packet passes these chains. They are in the bridge table unless
+ * noted.
+ *
+ * <ul>
+ *   <li>From any endpoint: {@code prerouting} checks the source addresses. With br_netfilter, the
+ *       inet chain {@code tracked} then marks replies for the bridge rules.
+ *   <li>To another endpoint or a tunnel: {@code forward-egress} applies the sender's policy, and
+ *       {@code forward-ingress} the receiver's. Frames to a port that is not in the plan are
+ *       dropped.
+ *   <li>To the host: {@code input} drops the frame, unless the network is routed. In that case it
+ *       applies the sender's egress policy.
+ *   <li>From or through the host to an endpoint: the inet chains {@code routed} and {@code output}
+ *       mark replies and the host's own packets. The bridge's {@code output} accepts those, and
+ *       applies ingress policy to the rest.
+ *   <li>Out through {@code docker_gwbridge}: {@code prerouting} checks the source addresses, and
+ *       {@code input} applies egress policy. {@link PublishedRules} covers the way in.
+ *   <li>Over an endpoint's gateway link: the inet chain {@code forward} applies egress policy and
+ *       lets only replies in. The inet chain {@code input} keeps the link from reaching the host.
+ * </ul>
+ */
 final class BaseChains {
 
   /** The prefix of link-local MACs (01:80:c2:...), whose frames skip the prerouting hook. */

@@ -206,7 +206,11 @@ final class Zones {
     addresses.forEach(ip -> purging.put(ip, done));
   }
 
-  /** Waits only for the purges of addresses that have an owner again (INV-POL-1). */
+  /**
+   * Waits until the old conntrack entries of each reassigned address are deleted, so that its new
+   * owner inherits no connections (INV-POL-1). Purges of unused addresses continue in the
+   * background.
+   */
   void awaitReused(DesiredPolicy desired) {
     for (InetAddress ip : List.copyOf(purging.keySet())) {
       CompletableFuture<Void> purge = purging.get(ip);

@@ -102,7 +102,7 @@ final class ApiServerTest {
     assertThat(agent.hasLeft()).isTrue();
   }
 
-  /** It left a stack trace in the log of an agent that was stopped while somebody asked it. */
+  /** Stopping the server during a request must not log a stack trace. */
   @Test
   void anAnswerThatComesAfterTheEndIsDroppedQuietly() throws InterruptedException {
     CompletableFuture<Thread> asked = new CompletableFuture<>();

@@ -4,12 +4,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The clock for log timestamps. It starts at wall time and then runs on the monotonic clock,
- * slewing towards wall time, so that a wall clock step cannot end a quarantine early.
+ * The clock for log timestamps. Quarantines and tokens expire by these timestamps, so a leader that
+ * used its wall clock would end them early whenever that clock stepped forward. This clock
+ * therefore starts at wall time and then runs on the monotonic clock, slewing towards wall time.
  *
- * <p>Followers track the time in the leader's messages. A candidate that has seen no leader since
- * it started takes the voters' time, since its own wall clock may be wrong. Until a reboot, a new
- * process resumes from the previous one's {@link Reading}.
+ * <p>A new leader's wall clock may be wrong too, so followers track the time in the leader's
+ * messages, and a candidate that has seen no leader since it started takes the voters' time. Until
+ * a reboot, a new process resumes from the previous one's {@link Reading}.
  */
 public final class LogClock {
   /** The maximum slew is elapsed time divided by this. */

@@ -111,9 +111,7 @@ class LogClockTest {
     assertThat(agreed().agreedMillis(WALL, 0)).hasValue(WALL);
   }
 
-  /**
-   * Found by the simulator, seed 15005632: all voters started anew, and their wall clocks were set.
-   */
+  /** Log time must not jump if all voters restart and their wall clocks have been changed. */
   @Test
   void restartContinuesThePreviousTimeRegardlessOfTheWallClock() {
     assertThat(new LogClock(WALL, 0).reading(WALL, 0)).isEmpty();

@@ -117,7 +117,7 @@ class PatchesTest {
         "taken out: OK, still counted in: false, and after a restart: false");
   }
 
-  /** An answer of an earlier term is thrown away: seed 30001076. */
+  /** A candidate discards a response from an earlier term. */
   @Test
   void joinerRespondsToAPreVoteInTheCandidatesTerm() throws Exception {
     assertThat(PatchingLoader.run(PollOfAJoiner.class, Optional.empty()))

@@ -143,7 +143,11 @@ public final class TraefikOptions {
     }
   }
 
-  /** An object's option, and its path with Traefik's own words in lowercase. */
+  /**
+   * Looks up the option at a path within an object. Returns the normalized path and the option, or
+   * empty if there is no such option. Normalizing lowercases the words that Traefik defines, and
+   * keeps the case of names that the user chose, such as a header's.
+   */
   static Optional<Map.Entry<String, Option>> find(TraefikName object, String path) {
     String lower = path.toLowerCase(Locale.ROOT);
     String key =

@@ -83,7 +83,7 @@ class DepartureTest {
   }
 
   @Test
-  void noAddressIsUsedAnyMoreOnceTheBlocksAreGivenBack() { // INV-IPAM-2; found by the simulator
+  void noAddressIsUsedAnyMoreOnceTheBlocksAreGivenBack() { // INV-IPAM-2
     world.founded().joined(2, 1);
     world.submit(1, CreateNetwork.named("blue"));
     SimHost leaving = world.get(2);

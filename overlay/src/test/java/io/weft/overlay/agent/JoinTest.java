@@ -94,7 +94,7 @@ class JoinTest {
     assertThat(world.ask(1, new byte[] {1, 2, 3}).getError()).contains("malformed");
   }
 
-  /** Regression: it was granted, and the audit log has no room for so long a line. */
+  /** The source is written to the audit log, whose lines have a maximum length. */
   @Test
   void forwardedJoinWithAnOversizedSourceIsRejected() {
     world.founded().joined(2, 1);

@@ -166,7 +166,7 @@ class TunnelTest {
     assertThat(settled(two)).isEqualTo(Settled.allBut(List.of(world.get(4).address.ip())));
   }
 
-  /** Found by the chaos suite, where agents were slow to start: the way went after 45 s. */
+  /** A restarted agent keeps its entries for a silent peer until the inherited keys expire. */
   @Test
   void theWayToASilentHostStaysAsLongAsTheFormerKeys_INV_NET_4() {
     heardOutBy2(3);
@@ -181,7 +181,7 @@ class TunnelTest {
     assertThat(settled(two)).isEqualTo(Settled.ALL);
   }
 
-  /** Found by the chaos suite, where all agents were stopped and one took a minute longer. */
+  /** The same holds if all agents stopped, so that the peers are known only from disk. */
   @Test
   void soDoesTheWayToHostsThatOnlyTheDiskTellsOf_INV_NET_4() {
     heardOutBy2(3);

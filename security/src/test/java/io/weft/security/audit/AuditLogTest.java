@@ -59,7 +59,7 @@ class AuditLogTest {
         .isEqualTo("rw-------");
   }
 
-  /** Regression: such a character is written as an escape, and was read as one that is not. */
+  /** Such a character is written as an escape, and must hash the same when it is read back. */
   @Test
   void aNameBeyondTheBasicPlaneVerifies() throws IOException {
     try (AuditLog log = AuditLog.open(file, CLOCK)) {
@@ -90,14 +90,14 @@ class AuditLogTest {
     assertThat(brokenAt()).isEqualTo(2);
   }
 
-  /** Regression: a name given twice parses as the second, so its hash was right. */
+  /** A repeated key parses as its last value, so the hash alone would not reveal the first. */
   @Test
   void aLineThatShowsAnotherEventFirstIsFound() throws IOException {
     change(2, "\"event\":\"revoke\"", "\"event\":\"praise\",\"event\":\"revoke\"");
     assertThat(brokenAt()).isEqualTo(3);
   }
 
-  /** Regression: what followed the object in its line was not looked at. */
+  /** Verification must cover the whole line, not just its first JSON object. */
   @Test
   void aLineWithSomethingAfterItsEntryIsFound() throws IOException {
     List<String> lines = new ArrayList<>(Files.readAllLines(file));
@@ -106,7 +106,7 @@ class AuditLogTest {
     assertThat(brokenAt()).isEqualTo(1);
   }
 
-  /** Regression: a byte that is no UTF-8 ended the check with an error instead of a finding. */
+  /** Invalid UTF-8 must be reported as a broken line, not thrown as an error. */
   @Test
   void aDamagedByteIsFound() throws IOException {
     byte[] bytes = Files.readAllBytes(file);
@@ -138,7 +138,7 @@ class AuditLogTest {
     assertThat(Files.size(file)).isBetween(length, length + AuditLog.MAX_LINE_BYTES);
   }
 
-  /** Regression: the end of a large file without lines was cut off as if it were a torn line. */
+  /** The end of a large file without line breaks must not be cut off as a torn line. */
   @Test
   void aFileThatIsNoAuditLogIsRefusedAndLeftAsItIs() throws IOException {
     byte[] other = new byte[3 * AuditLog.MAX_LINE_BYTES];

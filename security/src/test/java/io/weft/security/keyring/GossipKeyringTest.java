@@ -178,7 +178,7 @@ class GossipKeyringTest {
     assertThat(cause(bob.open(datagram))).isEqualTo(Opened.Cause.REPLAY);
   }
 
-  /** Regression: taking over new secrets forgot what had been seen under those that stayed. */
+  /** A key that stays in the keyring must keep its replay window. */
   @Test
   void aReplayIsDroppedAfterARotationStepTooINV_SEC_2() {
     GossipKeyring alice = ring(ALICE, keys(1, 1));

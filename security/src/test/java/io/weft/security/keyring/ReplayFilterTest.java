@@ -24,7 +24,7 @@ class ReplayFilterTest {
     }
   }
 
-  /** Regression: the last counter there is made the filter run past the end of the numbers. */
+  /** The largest counter must not overflow the window. */
   @Test
   void bearsTheLastCounterThereIs() {
     ReplayFilter filter = new ReplayFilter();

@@ -81,7 +81,7 @@ class TunnelKeyCoreTest {
     hosts.high.step(new TunnelKeyInput.Timer());
   }
 
-  /** Found by the chaos suite on starved hosts, whose registry then stood still. */
+  /** Constant rotation requests must leave a slow host idle for most of the time. */
   @Test
   void rotationsThatAreAskedForAllTheTimeLeaveSlowHostsMostOfIt() {
     settled();
@@ -224,9 +224,7 @@ class TunnelKeyCoreTest {
     assertThat(hosts.low.installs).isEqualTo(3);
   }
 
-  /**
-   * Found by the simulator, seed 1755: neither end's keys were the other's until the next rekey.
-   */
+  /** Both ends must settle on the same keys, even if one offer gets two different responses. */
   @Test
   void anOfferThatIsAnsweredTwiceIsDoneOnlyByTheAnswerThatWasTaken() {
     hosts.bothUp();
@@ -247,10 +245,7 @@ class TunnelKeyCoreTest {
     hosts.assertSettled();
   }
 
-  /**
-   * Found by the simulator, seed 93001667: the answers were lost with a link, and what the offerer
-   * went on repeating counted as old for minutes.
-   */
+  /** If the responses to an offer are lost, its retransmission must not be rejected as old. */
   @Test
   void retransmittedOfferIsAnsweredHoweverLate() {
     hosts.bothUp();
@@ -460,7 +455,7 @@ class TunnelKeyCoreTest {
     assertThat(hosts.high.core.statuses()).isEmpty();
   }
 
-  /** Regression: it drained every association when the confirmed one had been pushed out. */
+  /** Confirming an SA that has been evicted must not drain the remaining ones. */
   @Test
   void confirmingAnAssociationThatWasPushedOutRemovesNoOther() {
     InboundKeys inbound = new InboundKeys(HIGH, new SpiPool(new SplittableRandom(1), 0));

@@ -110,7 +110,7 @@ class AddressCheckerTest {
     assertThat(SetFullChecker.fates(recorder.history())).isEmpty();
   }
 
-  /** Seed 5127424946 of "random": a host that had been frozen answered both calls at once. */
+  /** A host that was frozen can respond to an attach and its detach at the same moment. */
   @Test
   void aDetachingThatIsAskedForBeforeTheAttachingIsAnsweredCounts() {
     recorder.invoke("early", "detach", json("{'id':'e1'}"));

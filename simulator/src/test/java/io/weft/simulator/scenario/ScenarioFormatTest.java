@@ -333,9 +333,7 @@ class ScenarioFormatTest {
     assertThat(scenario.lastFaultEndMillis()).isEqualTo(50_000);
   }
 
-  /**
-   * Seed 20005085: the time until all must be well was counted while hosts were still restarted.
-   */
+  /** The time allowed for convergence must not start while hosts are still being restarted. */
   @Test
   void a_rolling_upgrade_ends_with_its_last_host() {
     Scenario scenario =
@@ -345,7 +343,7 @@ class ScenarioFormatTest {
         .isEqualTo(5_000 + 3 * FaultSpec.Upgrade.ROLLING_MILLIS);
   }
 
-  /** Seed 50000930: the same, where the scenario is over sooner than the upgrade. */
+  /** The same holds if the scenario's duration ends before the upgrade does. */
   @Test
   void an_upgrade_that_has_begun_is_gone_through_with() {
     Scenario scenario =

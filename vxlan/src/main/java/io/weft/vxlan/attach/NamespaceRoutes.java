@@ -117,8 +117,8 @@ final class NamespaceRoutes {
   }
 
   /**
-   * Applies the routes and rules, and removes the rules of interfaces that are gone. Those of
-   * unclaimed interfaces stay.
+   * Installs the wanted routes and rules, and removes the rules of interfaces that no longer exist.
+   * An existing interface keeps its routes and rules unless {@link #claim} returned it.
    */
   void apply() {
     List<Route> owned =

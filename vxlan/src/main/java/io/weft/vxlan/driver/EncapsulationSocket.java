@@ -14,9 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UDP socket through which the kernel takes ESP in UDP (linux/udp.h, UDP_ENCAP). Datagrams that
- * are ESP never reach its reader; it only has to be open, in whichever process. So a {@link
- * SocketHolder} has it too, and frames arrive while the agent is down (INV-NET-4).
+ * The UDP socket that makes the kernel accept ESP in UDP (linux/udp.h, UDP_ENCAP). The kernel
+ * handles ESP datagrams itself, for as long as any process has the socket open. A {@link
+ * SocketHolder} therefore keeps a copy open, so that frames arrive while the agent is down
+ * (INV-NET-4).
  */
 final class EncapsulationSocket implements AutoCloseable {
   private static final int SOL_UDP = 17;

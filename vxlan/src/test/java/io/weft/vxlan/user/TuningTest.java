@@ -39,7 +39,7 @@ class TuningTest {
     }
   }
 
-  /** A host of a busy lab took OpenSSL where that was the slower one. */
+  /** Timings are noisy on a busy host, so a small lead must not displace the preferred cipher. */
   @Test
   void aLowerRungDoesNotWinByALittle() {
     List<AeadProvider> rivals = AeadProvider.available();

@@ -12,7 +12,7 @@ import java.util.Deque;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnJre;
 
-/** Found by the soak: an agent grew, hour by hour, though it kept nothing more. */
+/** A process's heap must not keep growing while its live data stays the same size. */
 class OldGenerationTest {
   private static final int NEVER = 1_000;
 

@@ -92,7 +92,8 @@ public final class RollbackDetector implements Controller {
     unmatched.values().removeIf(hello -> matches(hello) || untilNanos <= context.now());
     if (!unmatched.isEmpty() && cluster.voters().leads() && !probing) {
       probing = true;
-      // A barrier brings the replica past all that was committed before these hellos.
+      // After a read barrier, the replica has every entry that was committed before these hellos
+      // arrived.
       TreeMap<NodeId, Hello> before = new TreeMap<>(unmatched);
       cluster
           .proposer()

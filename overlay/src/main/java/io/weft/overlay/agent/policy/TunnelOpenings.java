@@ -12,8 +12,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Withholds an on-demand tunnel's first outbound key. The frames that wait for it were filtered
- * without remote checks, so the peer must confirm their senders, or they must expire (INV-POL-1).
+ * Delays the first outbound key of an on-demand tunnel (INV-POL-1). The frames that are held for
+ * the tunnel were not checked against the policies of the peer's endpoints, and the peer may still
+ * associate their source addresses with former owners. The key is therefore withheld until the peer
+ * has confirmed the sending endpoints, or the held frames have expired.
  */
 final class TunnelOpenings {
   /**

@@ -138,7 +138,7 @@ public final class ServiceController implements Controller {
   @Override
   public void start() {
     takeoverEndNanos = context.inMillis(TAKEOVER_MILLIS);
-    // Endpoints that outlived the last agent show that its rules did too.
+    // If endpoints survived the restart, the previous agent's rules are still installed.
     boolean inherited = local.records().values().stream().anyMatch(e -> e.gateway() == null);
     outageEndNanos =
         inherited ? context.inMillis(TakeoverController.TIMEOUT_MILLIS) : takeoverEndNanos;

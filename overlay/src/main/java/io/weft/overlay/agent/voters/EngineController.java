@@ -42,7 +42,8 @@ public final class EngineController implements Controller {
   static final long RETRY_MILLIS = 2_000;
 
   /**
-   * The interval between checks once the voters are complete and nothing has changed for as long.
+   * The interval between checks when no voter is missing and nothing has changed for one such
+   * interval.
    */
   private static final long IDLE_MILLIS = 5_000;
 

@@ -124,7 +124,7 @@ class PermissionTest {
     assertThat(whoMay(release)).containsExactly(VOTER);
   }
 
-  /** Nobody else could pass it on (random seed 903376). */
+  /** A former voter may be the only host that holds the CA key. */
   @Test
   void formerVoterWithTheCaKeyMayAdmitHostsAndShareTheKey() {
     apply(new VoterCommands.SetWantedVoters(List.of(CLIENT)));

@@ -37,7 +37,7 @@ class RaftTruthTest {
     assertThat(broken).singleElement().asString().contains("up to entry 4, and entry 5");
   }
 
-  /** Its votes came late: seed 71001183. */
+  /** A candidate's votes can arrive after a later term has already committed entries. */
   @Test
   void aLeaderOfAnEarlierTermMayLackWhatALaterOneHasCommitted() {
     leads(ONE, 1, 0);

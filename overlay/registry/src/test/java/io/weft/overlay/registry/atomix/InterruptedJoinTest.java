@@ -101,7 +101,7 @@ class InterruptedJoinTest {
     cluster.close();
   }
 
-  /** A leader asks ever more rarely who gives no answer, but at once who speaks again: seed 394. */
+  /** A leader backs off from a silent joiner, but must retry as soon as the joiner returns. */
   @ParameterizedTest
   @ValueSource(ints = {10, 20, 30, 40})
   @Tag("slow")

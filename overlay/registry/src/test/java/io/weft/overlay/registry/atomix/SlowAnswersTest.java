@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Found by the soak on a starved machine: all voters answered, late, and nobody was elected. */
+/** Voters that all respond, but late, must still elect a leader and commit. */
 @Tag("slow")
 class SlowAnswersTest {
   private final VirtualCluster cluster = new VirtualCluster(7);
@@ -40,7 +40,7 @@ class SlowAnswersTest {
     cluster.converge();
   }
 
-  /** Found by the matrix on a starved machine: each timely answer hid the late ones before it. */
+  /** A prompt response must not reset a timeout that earlier late responses have lengthened. */
   @ParameterizedTest
   @CsvSource({"20, 1500", "35, 1500", "50, 1200"})
   void aBareMajorityThatIsSlowNowAndThenCommitsMostOfTheTime(int percent, int mostMillis) {
@@ -57,10 +57,7 @@ class SlowAnswersTest {
     assertThat(asked).filteredOn(one -> one.state() == Future.State.SUCCESS).hasSizeGreaterThan(70);
   }
 
-  /**
-   * Found by the matrix, in a starved machine that took seconds for each answer: they were waited
-   * for only after three in a row, and never for more than four seconds.
-   */
+  /** Timeouts must adapt quickly, even to round trips of more than four seconds. */
   @ParameterizedTest
   @CsvSource({"1, 2500", "2, 2500", "3, 2500", "1, 3500", "2, 3500"})
   void votersThatTurnVerySlowCommitAgainWithinTheChaosSuitesMinute(long seed, int eachWayMillis) {
@@ -79,7 +76,7 @@ class SlowAnswersTest {
     starved.close();
   }
 
-  /** Found by the matrix on a starved machine: it gave up each question after two seconds. */
+  /** A rejoining voter must wait for responses that take more than two seconds. */
   @ParameterizedTest
   @ValueSource(ints = {1_200, 1_500})
   void aVoterWithADamagedLogIsTakenOutAndInAgainBySlowVoters(int eachWayMillis) throws IOException {
