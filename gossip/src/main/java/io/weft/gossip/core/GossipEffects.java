@@ -46,6 +46,14 @@ public interface GossipEffects {
   default void checkPort(NodeId suspect) {}
 
   /**
+   * Whether {@link #checkPort} is implemented. If so, a suspect that has refuted recently gets more
+   * time, since its linked peers can still detect a failure quickly by its port.
+   */
+  default boolean checksPorts() {
+    return false;
+  }
+
+  /**
    * The wall clock, by which members take turns to probe each other. Embedded members have none,
    * because it would change what their users' recorded simulation seeds replay.
    */

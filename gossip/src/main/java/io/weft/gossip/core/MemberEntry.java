@@ -24,6 +24,9 @@ final class MemberEntry {
   /** How long a late response counts as a stall; short, because any long GC pause causes one. */
   private static final long LATE_RESPONSE_MEMORY_NANOS = 10_000 * Step.NANOS_PER_MILLI;
 
+  /** Longer than the heal of a large cluster, at whose start every member refutes. */
+  private static final long REFUTATION_MEMORY_NANOS = 60_000 * Step.NANOS_PER_MILLI;
+
   MemberItem item;
 
   /** When this node first learned of the member. */
@@ -40,6 +43,9 @@ final class MemberEntry {
 
   /** Until when the member counts as having stalled recently. */
   long stalledUntilNanos = NEVER;
+
+  /** Until when the member counts as having refuted an accusation recently. */
+  long refutedUntilNanos = NEVER;
 
   // The RTT's moving average and last two samples.
   private float smoothedMillis = NONE;
@@ -140,6 +146,11 @@ final class MemberEntry {
     linkOnly = false;
     contraryAcks = 0;
     stalledUntilNanos = NEVER;
+    refutedUntilNanos = NEVER;
+  }
+
+  void refuted(long nowNanos) {
+    refutedUntilNanos = nowNanos + REFUTATION_MEMORY_NANOS;
   }
 
   /**

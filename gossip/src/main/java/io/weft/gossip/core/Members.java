@@ -332,6 +332,8 @@ final class Members {
     entry.introduced &= item.generation() == old.generation(); // lost in a restart
     if (item.generation() != old.generation() || !item.address().equals(old.address())) {
       entry.resetPath(); // the path may have changed
+    } else if (item.incarnation() > old.incarnation() && item.name().equals(old.name())) {
+      entry.refuted(step.nowNanos());
     }
     index.update(entry, old);
     if (item.generation() > old.generation()) {
@@ -454,6 +456,11 @@ final class Members {
                   suspicion.graceEndNanos(e.heardNanos, linked.test(e.id()), times.graceNanos()));
       if (suspicion != null && budget.isContended() && e.isStarting(step.nowNanos(), self())) {
         endNanos = Math.max(endNanos, suspicion.startupEndNanos(times.graceNanos()));
+      }
+      if (suspicion != null && step.out().checksPorts()) {
+        endNanos =
+            Math.max(
+                endNanos, suspicion.afterRefutationNanos(e.refutedUntilNanos, times.graceNanos()));
       }
       if (endNanos > step.nowNanos()) {
         index.postpone(e, Math.min(endNanos, step.nowNanos() + times.recheckNanos()));

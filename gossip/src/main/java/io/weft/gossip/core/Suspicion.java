@@ -151,6 +151,16 @@ final class Suspicion implements FailureState {
     return startNanos + graceNanos * (heard || linked ? RUNNING_GRACE_FACTOR : 1);
   }
 
+  /**
+   * The deadline for a suspect that may have refuted recently. Unless its port shows otherwise, it
+   * is then probably overloaded, and the reconnections after a false failure would keep it so.
+   */
+  long afterRefutationNanos(long refutedUntilNanos, long graceNanos) {
+    return exit || portSilent || refutedUntilNanos <= startNanos
+        ? ordinaryNanos()
+        : startNanos + Math.max(minNanos, graceNanos);
+  }
+
   void exited(long latestNanos) {
     exit = true;
     deadlineNanos = Math.min(deadlineNanos, latestNanos);

@@ -111,6 +111,11 @@ public final class GossipController implements Controller {
         }
 
         @Override
+        public boolean checksPorts() {
+          return true;
+        }
+
+        @Override
         public void checkPort(NodeId suspect) {
           core.member(suspect).ifPresent(links::checkPort);
         }

@@ -73,6 +73,25 @@ final class StarvedPeerTest {
         .allSatisfy(seconds -> assertThat(seconds).isBetween(12.0, 18.0));
   }
 
+  /** Most hosts of a sparse mesh have no link to the suspect, and so do not check its port. */
+  @Test
+  void aSparseMeshSparesAHostThatHasJustRefuted() {
+    String text =
+        """
+        name: starved-in-a-sparse-mesh
+        duration: 130s
+        hosts: 20
+        config: {mesh: {fullMeshLimit: 2, tunnelIdle: 10s}}
+        faults:
+          - {at: 90s, for: 7s, pause: {hosts: [20]}}
+          - {at: 105s, for: 7s, pause: {hosts: [20]}}
+        """;
+    List<Event> later =
+        events(text, 1, 20).stream().filter(event -> event.seconds() > 100 - 20).toList();
+    assertThat(later).extracting(Event::kind).contains("member-suspect");
+    assertThat(later).extracting(Event::kind).doesNotContain("member-failed");
+  }
+
   /** Every member is new to the restarted host 4, so it gives host 5 the time for a start. */
   @Test
   void theExtraTimeForANewMemberEndsAfterTheContention() {
@@ -120,12 +139,16 @@ final class StarvedPeerTest {
         expect: {convergedWithin: 60s, invariants: all}
         """
             .formatted(setting, earlierStep, fault);
+    return events(text, seed, 5);
+  }
+
+  private static List<Event> events(String text, long seed, int suspect) {
     List<Event> events = new ArrayList<>();
     RunObserver observer =
         new RunObserver() {
           @Override
           public void event(long atNanos, String kind, int host, String detail) {
-            if (host != 5) {
+            if (host != suspect) {
               events.add(new Event(atNanos / 1e9 - 20, kind, host));
             }
           }
