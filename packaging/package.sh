@@ -94,7 +94,7 @@ embedded_libraries() {
 }
 
 lay_out() {
-  stage "$1/weft" "$plugin_file"
+  stage "$1/weft" "$plugin_file" "$site"
   cd "$1" || return
   cp -R "$work/runtime/jre" weft/lib/weft
   mkdir -p weft-tools/lib/weft/lib
@@ -204,7 +204,12 @@ package_command() {
     plugin_file=$work/plugin
     step "$home/runtimes/plugin/build" "$plugin_file" "$deb_arch"
   fi
-  inputs=$(digest "$plugin_file" "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$work/runtime.key")
+  site=
+  if command -v mdbook >/dev/null && command -v python3 >/dev/null; then
+    site=$work/site
+    step "$home/packaging/site" "$site"
+  fi
+  inputs=$(digest ${site:+"$site"} "$home/docs" "$plugin_file" "$dist/lib" "$dist/kubernetes" "$home/weft" "$home/packaging" "$home/node/src/main/packaging" "$work/runtime.key")
   cached tree "$inputs" lay_out
   for name in weft weft-tools; do
     step cp "$work/tree/$name/share/doc/$name/sbom.cdx.json" "$out/$name-$version$cross.cdx.json"
@@ -221,6 +226,7 @@ package_command() {
   done
   (cd "$out" && find . -maxdepth 1 -type f -name 'weft[-_]*' -printf '%P\0' | sort -z | xargs -0 sha256sum >SHA256SUMS) ||
     fail 5 "cannot write $out/SHA256SUMS: check the free space"
+  [ -n "$site" ] || echo "weft: left out the manual's HTML pages, which need mdBook and Python; 'weft help manual' works." >&2
   [ -n "$go_version" ] || echo "weft: left out $left_out; Docker is fully supported." \
     "For the rest, install Go 1.18 or newer and package again: $(go_install_command)" >&2
 }

@@ -123,14 +123,19 @@
                   <collect>
                     <from>${work}/tree/weft</from>
                     <directories>false</directories>
-                    <excludes><exclude>lib/weft/**</exclude></excludes>
+                    <excludes>
+                      <exclude>lib/weft/**</exclude>
+                      <exclude>share/weft/**</exclude>
+                      <exclude>share/doc/weft/**</exclude>
+                    </excludes>
                   </collect>
                 </entry>
                 <entry><name>/usr/lib/weft</name><directory>true</directory></entry>
                 <entry><name>/usr/lib/weft</name><collect><from>${work}/tree/weft/lib/weft</from></collect></entry>
                 <entry><name>/usr/share/weft</name><directory>true</directory></entry>
-                <entry><name>/usr/share/weft/monitoring</name><directory>true</directory></entry>
+                <entry><name>/usr/share/weft</name><collect><from>${work}/tree/weft/share/weft</from></collect></entry>
                 <entry><name>/usr/share/doc/weft</name><directory>true</directory></entry>
+                <entry><name>/usr/share/doc/weft</name><collect><from>${work}/tree/weft/share/doc/weft</from></collect></entry>
               </entries>
             </configuration>
           </execution>

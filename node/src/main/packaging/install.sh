@@ -15,7 +15,7 @@ Installed files:
   DIR/lib/weft    its libraries
   DIR/lib/cni     the CNI plugin; DIR/lib/netavark has the one for podman 5; a checkout needs Go for both
   DIR/lib         the systemd unit, the group, sysctl and network manager settings
-  DIR/share       man pages and shell completions
+  DIR/share       man pages, shell completions, and the manual for 'weft help'
 Neither command changes /etc/weft or /var/lib/weft.
 
 Example:
@@ -63,7 +63,7 @@ build_plugin() { # sets plugin_file
     "install again with Go 1.18 or newer: $(go_install_command)" >&2
 }
 
-stage() ( # DIR PLUGIN: lays out this checkout's build as a prefix, for installations and packages alike
+stage() ( # DIR PLUGIN [SITE]: lays out this checkout's build as a prefix, for installations and packages alike
   packaging=$home/node/src/main/packaging
   install -D "$home/weft" "$1/bin/weft" && cd "$1" &&
     install -Dm 644 "$packaging/install.sh" lib/weft/install.sh &&
@@ -72,6 +72,8 @@ stage() ( # DIR PLUGIN: lays out this checkout's build as a prefix, for installa
     mkdir -p share/weft && cp -R "$packaging/monitoring" "$packaging/weft.schema.json" share/weft &&
     cp -R "$packaging/lib/." lib && cp -R "$dist/lib" lib/weft || exit
   install -D "$2" lib/cni/weft && install -D "$2" lib/netavark/weft || exit
+  [ ! -d "$home/docs" ] || (cd "$home" && find docs -name '*.md' -exec cp --parents -t "$1/share/weft" {} +) || exit
+  [ -z "${3:-}" ] || { mkdir -p share/doc/weft && cp -R "$3" share/doc/weft/html; } || exit
   [ ! -f "$dist/agent-jars" ] || cp "$dist/agent-jars" lib/weft || exit
   "$jdk/bin/java" $short_flags $common_flags -cp "$dist/lib/*" io.weft.node.cli.ShareFiles share >/dev/null &&
     find . -path ./lib/weft -prune -o -type f -print | cut -c 3- | sort >lib/weft/files &&

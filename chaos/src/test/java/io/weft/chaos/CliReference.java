@@ -14,8 +14,11 @@ final class CliReference {
       # Command line
 
       [Generated](README.md#regenerating) from `--help`. Every command also takes `-h` and `-V`.
+      The flags `--socket` and `--output` are described once, under [weft](#weft).
       See also the [exit codes](README.md#exit-codes).
       """;
+
+  private static final String GLOBAL_FLAGS = "--socket=PATH +Agent socket|-o, --output=FORMAT";
 
   private CliReference() {}
 
@@ -28,8 +31,10 @@ final class CliReference {
   private static void append(StringBuilder page, String command) {
     List<String> help = help(command);
     page.append("\n## weft").append(command).append("\n\n```text\n");
-    help.stream()
-        .filter(line -> !line.matches(" +(-h, --help|-V, --version) .*"))
+    String text = String.join("\n", help) + "\n";
+    String shared = "-h, --help|-V, --version" + (command.isEmpty() ? "" : "|" + GLOBAL_FLAGS);
+    text.replaceAll("(?m)^ +(" + shared + ") .*\\n( {12,}\\S.*\\n)*", "")
+        .lines()
         .forEach(line -> page.append(line.stripTrailing()).append('\n'));
     page.append("```\n");
     boolean inCommands = false;
@@ -37,7 +42,7 @@ final class CliReference {
       inCommands = line.matches("(C|\\w+ c)ommands:") || (inCommands && !line.isBlank());
       String name = line.strip().split("[ ,]", 2)[0];
       // 'weft members ls' only repeats 'weft members'.
-      boolean repeats = name.equals("ls") && command.endsWith("s");
+      boolean repeats = name.equals("ls") && command.endsWith("s") && !command.equals(" dns");
       if (inCommands && line.matches(" {2}\\S.*") && !repeats) {
         append(page, command + " " + name);
       }
@@ -47,7 +52,8 @@ final class CliReference {
   private static List<String> help(String command) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    int exitCode = WeftMain.run(out, out, (command + " --help").strip().split(" ", -1));
+    String line = command.isEmpty() ? "help --all" : command.strip() + " --help";
+    int exitCode = WeftMain.run(out, out, line.split(" ", -1));
     assertThat(exitCode).as("weft%s --help: %s", command, text).isZero();
     // Picocli adds colours when the tests run in a terminal.
     return text.toString().replaceAll("\\e\\[[0-9;]*m", "").lines().toList();

@@ -7,12 +7,16 @@ import io.weft.node.cli.common.ResourceType;
 import io.weft.node.http.ApiServer;
 import io.weft.node.testing.ListedAgent;
 import io.weft.testing.Programs;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +50,7 @@ final class CliConventionsTest {
 
   @Test
   void helpIsGroupedAndReachesNestedCommands() {
-    assertThat(weft(0, "help"))
+    assertThat(weft(0, "help --all"))
         .containsSubsequence(
             "Setup commands:",
             "init",
@@ -55,6 +59,35 @@ final class CliConventionsTest {
             "Other commands:",
             "completion");
     assertThat(weft(0, "help network create")).isEqualTo(weft(0, "network create --help"));
+  }
+
+  @Test
+  void theTopLevelHelpFitsOneScreen() {
+    String help = weft(0, "--help");
+    assertThat(help.lines()).hasSizeLessThanOrEqualTo(24).allMatch(line -> line.length() <= 80);
+    assertThat(help).contains("  up ", "  explain ", "weft help --all").isEqualTo(weft(0, "help"));
+  }
+
+  @Test
+  void helpPrintsEveryPageThatAMessageCites() throws IOException {
+    String before = System.setProperty("weft.home", "..");
+    try (Stream<Path> files = Files.walk(Path.of(".."))) {
+      List<String> cited = new ArrayList<>();
+      for (Path file : files.filter(f -> f.toString().matches(".*/src/main/.*\\.java")).toList()) {
+        Pattern.compile("weft help ([a-z]+/[a-z-]+)")
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(match -> cited.add(match.group(1)));
+      }
+      assertThat(cited)
+          .isNotEmpty()
+          .allSatisfy(page -> assertThat(weft(0, "help " + page)).startsWith("# "));
+      assertThat(weft(0, "help manual")).contains("(guides/docker.md)");
+      assertThat(weft(0, "help docs/tutorial.md")).isEqualTo(weft(0, "help tutorial"));
+      assertThat(weft(1, "help ../README")).contains("no page");
+    } finally {
+      System.getProperties().compute("weft.home", (_, _) -> before);
+    }
   }
 
   @Test

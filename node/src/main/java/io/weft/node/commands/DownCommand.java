@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "down",
     description = {
-      "Stop Weft on this host: the agent, its tunnels and its start at boot.",
+      "Stop this host's agent and tunnels, and its start at boot.",
       "The host stays in the cluster and its containers keep their addresses; 'weft up' reconnects them.",
       "To leave the cluster, use 'weft leave'."
     },

@@ -83,7 +83,7 @@ public final class RegistryCommand extends CommandGroup {
       description = {
         "Write a consistent backup of the registry to a new file. Requires a quorum.",
         "Run this on any host. The file contains no plaintext keys; see"
-            + " docs/operations/backup.md."
+            + " 'weft help operations/backup'."
       },
       footer = {"", "Example:", "  weft registry backup /var/backups/weft-registry"})
   static final class BackUp implements Callable<Integer> {

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "up",
     description = {
-      "Start Weft on this host: create or join a cluster, and run the agent.",
+      "Create or join a cluster, and start Weft on this host.",
       "Without an address, creates a cluster and a network and prints the command for other hosts.",
       "Uses systemd if it is running. Saves --set values. Safe to repeat."
     },

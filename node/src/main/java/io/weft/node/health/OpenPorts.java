@@ -38,6 +38,6 @@ final class OpenPorts {
                 Problem.warn(
                     "published-port-open",
                     first.message() + more,
-                    first.remedy() + "; see docs/guides/published-ports.md"));
+                    first.remedy() + "; see 'weft help guides/published-ports'"));
   }
 }

@@ -70,7 +70,7 @@ public enum LabelGroup {
   public SortedMap<String, String> read(SortedMap<String, String> labels) {
     if (labels.containsKey(overflowKey())) {
       throw new IllegalArgumentException(
-          "its %s* labels are too large; shorten them, or finish upgrading the cluster (see docs/reference/limits.md)"
+          "its %s* labels are too large; shorten them, or finish upgrading the cluster (see 'weft help reference/limits')"
               .formatted(prefix));
     }
     SortedMap<String, String> settings = new TreeMap<>();

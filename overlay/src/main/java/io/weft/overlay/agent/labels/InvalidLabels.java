@@ -41,6 +41,6 @@ final class InvalidLabels {
                 Problem.warn(
                     "endpoint-labels",
                     text,
-                    "correct or remove the label; see docs/reference/labels.md"));
+                    "correct or remove the label; see 'weft help reference/labels'"));
   }
 }

@@ -135,7 +135,7 @@ public final class LabelProblems implements Controller {
                     Problem.warn(
                         "service-labels",
                         text,
-                        "correct the labels; see docs/guides/services.md")));
+                        "correct the labels; see 'weft help guides/services'")));
     summary(
             served.values().stream()
                 .filter(last -> last.untilNanos() > context.now())
@@ -147,7 +147,7 @@ public final class LabelProblems implements Controller {
                     Problem.warn(
                         "discovery-labels",
                         text,
-                        "correct the labels or the container; 'weft events' lists each one; see docs/guides/discovery.md")));
+                        "correct the labels or the container; 'weft events' lists each one; see 'weft help guides/discovery'")));
   }
 
   /** Summarizes the omissions with one endpoint per cause, since replicas share a cause. */

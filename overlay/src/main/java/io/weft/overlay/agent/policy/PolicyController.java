@@ -127,7 +127,7 @@ public final class PolicyController implements Controller {
           Problem.fail(
               "policy-unenforced",
               state.failures().getFirst(),
-              "while the agent retries, newly isolated endpoints are disconnected and the others keep their rules; see docs/guides/policy.md"));
+              "while the agent retries, newly isolated endpoints are disconnected and the others keep their rules; see 'weft help guides/policy'"));
     }
     if (!overLimit.isEmpty()) {
       String more = overLimit.size() > 1 ? " (and " + (overLimit.size() - 1) + " more)" : "";
@@ -136,7 +136,7 @@ public final class PolicyController implements Controller {
               "policy-over-limit",
               "policy %s%s: %s"
                   .formatted(overLimit.firstKey(), more, overLimit.firstEntry().getValue()),
-              "join ports into ranges, or use fewer peers; see docs/guides/policy.md"));
+              "join ports into ranges, or use fewer peers; see 'weft help guides/policy'"));
     }
     findUnsupported();
     if (!unsupported.isEmpty()) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
     description = {
       "Permanently leave the cluster: detach endpoints, release address blocks, notify peers"
           + " and stop the agent.",
-      "To restart an agent, stop it with SIGTERM instead."
+      "To restart or stop an agent, use 'weft restart' or 'weft down' instead."
     },
     footer = {"", "Example:", "  weft leave --purge"})
 public final class LeaveCommand extends AgentCall<LeftView> {

@@ -9,8 +9,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "apply",
     description = {
-      "Apply files of networks, services, policies, routes and DNS records.",
-      "Everything is validated first. See docs/guides/apply.md for the format."
+      "Apply files of networks, services, policies and other resources.",
+      "Everything is validated first. See 'weft help guides/apply' for the format."
     },
     footer = {"", "Example:", "  weft apply -f weft.yaml --prune"})
 public final class ApplyCommand extends AgentCall<ApplyView> {

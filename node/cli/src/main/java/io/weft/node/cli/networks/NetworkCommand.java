@@ -221,7 +221,10 @@ public final class NetworkCommand extends CommandGroup {
 
   @Command(
       name = "rm",
-      description = "Remove a network that has no endpoints.",
+      description = {
+        "Remove a network that has no endpoints.",
+        "Also removes its policies, services, routes and DNS records."
+      },
       footer = {"", "Example:", "  weft network rm blue"})
   static final class Remove extends AgentCall<NetworkView> {
     @Parameters(paramLabel = "NAME", description = "Network name.")

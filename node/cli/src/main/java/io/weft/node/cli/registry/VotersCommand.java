@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
     aliases = "voter",
     description = {
       "Show the registry's voters.",
-      "By default the cluster selects 1 voter for 1-2 hosts, 3 for 3-6 hosts and 5 for 7 or"
-          + " more,",
+      "By default the cluster selects 1 voter for 1-2 admins, 3 for 3-6 and 5 for 7 or more,",
       "spread across the host labels 'region' and 'zone'."
     },
     subcommands = {VotersCommand.Pin.class, VotersCommand.Automatic.class},
