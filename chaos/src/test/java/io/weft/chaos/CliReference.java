@@ -18,7 +18,7 @@ final class CliReference {
       See also the [exit codes](README.md#exit-codes).
       """;
 
-  private static final String GLOBAL_FLAGS = "--socket=PATH +Agent socket|-o, --output=FORMAT";
+  private static final String GLOBAL_FLAGS = "--socket=PATH +Agent|-o, --output=FORMAT";
 
   private CliReference() {}
 

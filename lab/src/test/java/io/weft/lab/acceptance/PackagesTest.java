@@ -152,7 +152,8 @@ class PackagesTest {
         .contains("install Go");
     assertThat(json(two.sh("! /var/lib/opt/lib/netavark/weft create")).get("error").asText())
         .contains("install Go");
-    assertThat(two.sh("cat /var/lib/opt/share/doc/weft/*")).doesNotContain("pkg:golang");
+    assertThat(two.sh("find /var/lib/opt/share/doc/weft -maxdepth 1 -type f | xargs cat"))
+        .doesNotContain("pkg:golang");
   }
 
   @Test
@@ -233,6 +234,11 @@ class PackagesTest {
   }
 
   @Test
+  void anInstallationPrintsItsManual() {
+    assertThat(one.sh("/var/lib/opt/bin/weft help guides/dns")).startsWith("# ");
+  }
+
+  @Test
   void everyFormatIsCompleteAndWithinItsSizeLimit() {
     String cd = "cd " + packages + "; ";
     assertThat(one.sh(cd + "sha256sum -c SHA256SUMS")).hasLineCount(12);
@@ -245,6 +251,8 @@ class PackagesTest {
               "system/weft.service",
               "sysctl.d/",
               "man1/weft-up.1.gz",
+              "weft/docs/guides/dns.md",
+              "doc/weft/html/docs/guides/dns.html",
               "completions/weft",
               "doc/weft/NOTICE",
               "sbom.cdx.json")
