@@ -10,6 +10,7 @@
   <artifactId>weft-shaded</artifactId>
   <packaging>pom</packaging>
   <name>Weft shaded libraries</name>
+  <description>The parent of the shaded libraries.</description>
 
   <modules>
     <module>gossip</module>
