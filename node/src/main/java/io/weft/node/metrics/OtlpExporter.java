@@ -88,12 +88,16 @@ final class OtlpExporter {
 
   /** Sends the last counts, unless the collector would delay the shutdown. */
   void close() throws InterruptedException {
+    close(FLUSH_LIMIT);
+  }
+
+  void close(Duration flushLimit) throws InterruptedException {
     refresh = () -> {};
     registry.stop();
     states.values().forEach(gauge -> gauge.update(Map.of())); // the next agent cannot end them
     if (failure.isEmpty()) {
       Thread flush = Thread.ofPlatform().name("otlp-flush").daemon().start(registry::close);
-      flush.join(FLUSH_LIMIT);
+      flush.join(flushLimit);
       flush.interrupt();
     }
   }

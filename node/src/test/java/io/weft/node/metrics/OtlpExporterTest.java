@@ -37,6 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 class OtlpExporterTest {
   private record Request(Headers headers, ByteString body) {}
 
+  /** A flush limit for tests of the last request's content, which must not depend on speed. */
+  private static final Duration PATIENT = Duration.ofMinutes(1);
+
   private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
   private volatile HttpHandler response = exchange -> exchange.sendResponseHeaders(200, -1);
   private HttpServer server;
@@ -210,7 +213,7 @@ class OtlpExporterTest {
           registry.get("weft.policy.denied.packets").functionCounter().count(); // as a poll does
         }
       }
-      exporter.close();
+      exporter.close(PATIENT);
       total += delta(requests.take());
     }
     assertThat(total).isEqualTo(150 + 12);
@@ -231,7 +234,7 @@ class OtlpExporterTest {
   void anEndedStateIsMarkedAsHavingNoValue() throws Exception {
     var exporter = new OtlpExporter(settings(""), new CompositeMeterRegistry());
     exporter.state("weft.warning", "", Map.of(Tags.of("code", "isolated"), 1));
-    exporter.start(() -> {}).close();
+    exporter.start(() -> {}).close(PATIENT);
     UnknownFieldSet point = UnknownFieldSet.parseFrom(requests.take().body());
     for (int field : new int[] {1, 2, 2, 5, 1}) { // resource, scope, metrics, gauge, data_points
       point = UnknownFieldSet.parseFrom(point.getField(field).getLengthDelimitedList().getFirst());
