@@ -47,6 +47,7 @@
     <module>overlay/raft-engine</module>
     <module>overlay/registry</module>
     <module>overlay</module>
+    <module>identity</module>
     <module>node/cli</module>
     <module>node</module>
     <module>runtimes</module>

@@ -15,6 +15,7 @@ import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.TrafficSplit;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
@@ -70,6 +71,8 @@ public final class Effects {
         case Resource.OfPolicy(Policy policy) -> effects.policy(resource, policy);
         case Resource.OfService service -> effects.service(service);
         case Resource.OfDns(DnsRecordSet records) -> effects.dns(records);
+        case Resource.OfIdentity(WorkloadIdentity identity) ->
+            effects.count(resource, "select", identity.selector(), identity.selector(), "");
         case Resource.OfNetwork _, Resource.OfRoute _ -> {}
       }
     }

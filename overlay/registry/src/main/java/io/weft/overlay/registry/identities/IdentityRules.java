@@ -1,0 +1,116 @@
+package io.weft.overlay.registry.identities;
+
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.RefusalCode;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
+import io.weft.overlay.registry.state.Refusals;
+import io.weft.overlay.registry.state.RegistryData;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for workload identities. */
+public final class IdentityRules {
+  private static final CommandResult DONE = new CommandResult.Done(new CommandResult.Nothing());
+
+  /** The digits of {@link NodeId#shortForm}. */
+  private static final int MIN_ID_DIGITS = 12;
+
+  private IdentityRules() {}
+
+  static CommandResult put(RegistryData data, WorkloadIdentity identity) {
+    Network network = data.networks.named(identity.network());
+    if (network == null) {
+      return Refusals.noNetwork(identity.network());
+    }
+    if (network.kind() == NetworkKind.POOL) {
+      return Refusals.invalid(
+          "a pool has no interfaces of Weft's; use an overlay or internal network");
+    }
+    WorkloadIdentity old = data.identities.get(identity.name());
+    if (old == null && data.identities.size() >= RegistryLimits.MAX_IDENTITIES) {
+      return new Refused(
+          RefusalCode.LIMIT,
+          "a cluster can have %d identities; remove some".formatted(RegistryLimits.MAX_IDENTITIES));
+    }
+    SortedMap<String, NodeId> pins = new TreeMap<>();
+    for (String name : identity.hosts()) {
+      if (name.equals(WorkloadIdentity.ADMINS)) {
+        continue;
+      }
+      List<Host> found = candidates(data, name, old == null ? null : old.pins().get(name));
+      if (found.size() != 1) {
+        return Refusals.invalid(
+            (found.isEmpty()
+                    ? "there is no host '%s'; it must join before an identity can name it"
+                    : "several hosts are named '%s'; give an ID from 'weft node ls'")
+                .formatted(name));
+      }
+      if (!found.getFirst().grant().scope().allowsNetwork(network.name())) {
+        return Refusals.invalid(
+            "the scope of host '%s' excludes network %s; widen it with 'weft node demote'"
+                .formatted(name, network.name()));
+      }
+      pins.put(name, found.getFirst().id());
+    }
+    data.identities = data.identities.with(identity.name(), identity.withPins(pins));
+    return DONE;
+  }
+
+  /** A name keeps its host while that is active, so that a namesake cannot block or take it. */
+  private static List<Host> candidates(RegistryData data, String name, @Nullable NodeId pinned) {
+    Host known = pinned == null ? null : data.host(pinned);
+    if (known != null && known.state() == HostState.ACTIVE) {
+      return List.of(known);
+    }
+    return data.hostList().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .filter(
+            host ->
+                host.name().equals(name)
+                    || (name.length() >= MIN_ID_DIGITS && host.id().hex().startsWith(name)))
+        .toList();
+  }
+
+  static CommandResult remove(RegistryData data, String name) {
+    if (!data.identities.containsKey(name)) {
+      return new Refused(RefusalCode.UNKNOWN, "there is no such identity; see 'weft identity ls'");
+    }
+    data.identities = data.identities.without(name);
+    data.disown(WorkloadIdentity.id(name));
+    return DONE;
+  }
+
+  public static void removeAll(RegistryData data, Network network) {
+    data.identities.values().stream()
+        .filter(identity -> identity.network().equals(network.name()))
+        .forEach(identity -> remove(data, identity.name()));
+  }
+
+  /** Keeps the previous root too, whose certificates are still in use. */
+  static CommandResult publish(RegistryData data, WorkloadRoot root) {
+    Refused bad = Refusals.blob("the root certificate", root.certificate());
+    if (bad != null) {
+      return bad;
+    }
+    if (!root.belongsTo(Objects.requireNonNull(data.caCertificate))) {
+      return new Refused(RefusalCode.CONFLICT, "that is the root of a CA that was replaced");
+    }
+    if (data.workloadRoots.stream().noneMatch(known -> known.caHash().equals(root.caHash()))) {
+      data.workloadRoots =
+          Stream.concat(Stream.of(root), data.workloadRoots.stream().limit(1)).toList();
+    }
+    return DONE;
+  }
+}
