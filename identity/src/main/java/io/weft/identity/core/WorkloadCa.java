@@ -51,9 +51,12 @@ public final class WorkloadCa {
 
   /** Every holder of the CA's key gets the same root, byte for byte. */
   public WorkloadCa(ClusterCa ca) {
-    byte[] secret =
-        BigIntegers.asUnsignedByteArray(KEY_BYTES, ((ECPrivateKey) ca.privateKey()).getS());
-    keys = KeyPairs.derive(Hkdf.derive(secret, PURPOSE, KeyPairs.SEED_BYTES));
+    this(ca, derive(ca));
+  }
+
+  /** For simulations, whose runs must not depend on a random CA key. */
+  public WorkloadCa(ClusterCa ca, KeyPair keys) {
+    this.keys = keys;
     cluster = ca.cluster();
     // During a rotation, a bundle has two roots, which verifiers look up by name.
     name = subject("Weft workload root " + NodeId.of(keys.getPublic()).shortForm());
@@ -72,6 +75,12 @@ public final class WorkloadCa {
             new BasicConstraints(0),
             KeyUsage.keyCertSign | KeyUsage.cRLSign,
             List.of(uri(WorkloadIdentity.trustDomain(cluster))));
+  }
+
+  private static KeyPair derive(ClusterCa ca) {
+    byte[] secret =
+        BigIntegers.asUnsignedByteArray(KEY_BYTES, ((ECPrivateKey) ca.privateKey()).getS());
+    return KeyPairs.derive(Hkdf.derive(secret, PURPOSE, KeyPairs.SEED_BYTES));
   }
 
   /** The root certificate, in DER. */
