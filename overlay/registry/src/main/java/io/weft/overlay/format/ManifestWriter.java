@@ -105,6 +105,7 @@ public final class ManifestWriter {
                       switch (key) {
                         case "ports", "publish" -> ServiceOptions.items(value);
                         case "preserve-client" -> spec.preserveClient();
+                        case "max-connections" -> spec.maxConnections();
                         case "max-fails" -> spec.health().maxFails();
                         default -> value;
                       }));

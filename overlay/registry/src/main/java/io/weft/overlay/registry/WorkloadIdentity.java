@@ -127,9 +127,13 @@ public record WorkloadIdentity(
 
   /** Whether a host may hold this identity's key. */
   public boolean permits(RegistryView registry, NodeId host) {
-    return registry.active(host)
-        && (pins.containsValue(host) || (hosts.contains(ADMINS) && registry.isAdmin(host)))
-        && registry.grant(host).filter(grant -> grant.scope().allowsNetwork(network)).isPresent();
+    return registry.host(host).filter(this::permits).isPresent();
+  }
+
+  public boolean permits(Host host) {
+    return host.state() == HostState.ACTIVE
+        && (pins.containsValue(host.id()) || (hosts.contains(ADMINS) && !host.grant().isWorker()))
+        && host.grant().scope().allowsNetwork(network);
   }
 
   public WorkloadIdentity withPins(SortedMap<String, NodeId> next) {

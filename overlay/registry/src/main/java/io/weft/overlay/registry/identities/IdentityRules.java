@@ -7,6 +7,7 @@ import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RefusalCode;
+import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.WorkloadRoot;
@@ -64,7 +65,11 @@ public final class IdentityRules {
       }
       pins.put(name, found.getFirst().id());
     }
-    data.identities = data.identities.with(identity.name(), identity.withPins(pins));
+    WorkloadIdentity pinned = identity.withPins(pins);
+    if (!pinned.equals(old)) {
+      data.identities = data.identities.with(identity.name(), pinned);
+      data.changedByName.add(new RegistryChange.IdentityIs(pinned));
+    }
     return DONE;
   }
 
@@ -89,6 +94,7 @@ public final class IdentityRules {
     }
     data.identities = data.identities.without(name);
     data.disown(WorkloadIdentity.id(name));
+    data.changedByName.add(new RegistryChange.IdentityGone(name));
     return DONE;
   }
 
