@@ -14,6 +14,10 @@
   <name>Weft workload identity</name>
   <description>SPIFFE certificates for containers, through the Workload API and as files.</description>
 
+  <properties>
+    <test.fixtures>../vxlan/src/fixtures/java</test.fixtures>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.weft</groupId>
@@ -30,6 +34,18 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.spiffe</groupId>
+      <artifactId>java-spiffe-core</artifactId>
+      <version>${java-spiffe.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.spiffe</groupId>
+      <artifactId>grpc-netty-linux</artifactId>
+      <version>${java-spiffe.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
