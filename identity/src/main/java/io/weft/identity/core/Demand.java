@@ -60,11 +60,7 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
       if (candidates != null
           && !endpoint.netns().isEmpty()
           && endpoint.record().gateway() == null) {
-        List<String> selecting =
-            candidates.stream()
-                .filter(identity -> identity.selects(network, endpoint.record().labels()))
-                .map(WorkloadIdentity::name)
-                .toList();
+        List<String> selecting = selecting(candidates, network, endpoint.record().labels());
         List<String> entitled = selecting.stream().filter(namesByIdentity::containsKey).toList();
         entitled.forEach(
             name -> Objects.requireNonNull(namesByIdentity.get(name)).addAll(namesOf(endpoint)));
@@ -76,11 +72,23 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
         (name, ofContainers) -> {
           WorkloadIdentity identity = Objects.requireNonNull(registry.identities().get(name));
           boolean used = identity.files() != null || !ofContainers.isEmpty();
-          List<String> claimable = DnsNames.claimable(registry, self, ofContainers);
+          List<String> claimable =
+              DnsNames.claimable(registry.grant(self).orElseThrow(), ofContainers);
           Set<String> names = used ? DnsNames.of(identity, services, claimable) : Set.of();
           permitted.put(name, new Need(identity, used, claimable, names));
         });
     return new Demand(permitted, claims);
+  }
+
+  private static List<String> selecting(
+      List<WorkloadIdentity> candidates, String network, Map<String, String> labels) {
+    List<String> names = new ArrayList<>();
+    for (WorkloadIdentity identity : candidates) {
+      if (identity.selects(network, labels)) {
+        names.add(identity.name());
+      }
+    }
+    return names;
   }
 
   private static List<String> namesOf(LocalEndpoint endpoint) {

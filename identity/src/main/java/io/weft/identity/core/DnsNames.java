@@ -1,11 +1,9 @@
 package io.weft.identity.core;
 
 import io.weft.overlay.registry.Grant;
-import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
-import io.weft.security.identity.NodeId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -28,11 +26,10 @@ final class DnsNames {
    * The container names that a host may put in a certificate. A worker chooses its containers'
    * names, so they count only if its scope has patterns for them.
    */
-  static List<String> claimable(RegistryView registry, NodeId host, Collection<String> names) {
-    Scope scope = registry.grant(host).map(Grant::scope).orElse(Scope.UNLIMITED);
-    boolean admin = registry.isAdmin(host);
+  static List<String> claimable(Grant host, Collection<String> names) {
+    Scope scope = host.scope();
     return names.stream()
-        .filter(name -> admin || (!scope.names().isEmpty() && scope.allowsName(name)))
+        .filter(name -> !host.isWorker() || (!scope.names().isEmpty() && scope.allowsName(name)))
         .map(name -> name.toLowerCase(Locale.ROOT))
         .filter(DnsNames::isValid)
         .distinct()

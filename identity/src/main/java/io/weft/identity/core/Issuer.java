@@ -140,7 +140,7 @@ final class Issuer {
         DnsNames.of(
             identity,
             view().services(),
-            DnsNames.claimable(view(), host, request.getContainerNamesList()));
+            DnsNames.claimable(view().grant(host).orElseThrow(), request.getContainerNamesList()));
     Blob certificate = ca.issue(identity, key, names, now);
     context.event(
         "svid-issued",

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry.identities;
 
+import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.Host;
@@ -64,6 +65,11 @@ public final class IdentityRules {
                 .formatted(name, network.name()));
       }
       pins.put(name, found.getFirst().id());
+    }
+    if (data.identities.isEmpty()) {
+      // No certificate needs an older root, whose hour of trust would otherwise begin only now.
+      Blob ca = Objects.requireNonNull(data.caCertificate);
+      data.workloadRoots = data.workloadRoots.stream().filter(root -> root.belongsTo(ca)).toList();
     }
     WorkloadIdentity pinned = identity.withPins(pins);
     if (!pinned.equals(old)) {
