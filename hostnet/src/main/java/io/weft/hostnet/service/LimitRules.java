@@ -9,7 +9,6 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
-import io.weft.linux.nftables.NatWriter;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetElement;
@@ -125,11 +124,10 @@ final class LimitRules {
           .nat()
           .toNextChain(picks, count, catchUp.slots().size());
     }
-    NatWriter choice = rule.get().comment(picks.name() + " 0 to " + (count - 1)).nat();
     if (frontend.algorithm() == Frontend.Algorithm.SOURCE_HASH) {
-      choice.toChainOfHashedSlot(ipv6, picks, 0, count);
+      rule.get().nat().toChainOfHashedSlot(ipv6, picks, 0, count);
     } else {
-      choice.toNextChain(picks, 0, count);
+      rule.get().nat().toNextChain(picks, 0, count);
       // A second counter spreads the overflow, which would otherwise all go to the first backend.
       rule.get().nat().toNextChain(picks, 0, count);
     }
@@ -145,7 +143,6 @@ final class LimitRules {
         .family(frontend.isIpv6())
         .protocol(TCP)
         .update(openSet(frontend, backend), key(frontend.isIpv6()), HANDSHAKE_MILLIS)
-        .comment("backend " + IpAddress.of(backend.ip()) + " port " + backend.port())
         .nat()
         .markConnection(OPEN, OPEN)
         .nat()

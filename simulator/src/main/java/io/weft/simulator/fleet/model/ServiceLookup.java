@@ -58,27 +58,19 @@ final class ServiceLookup {
   }
 
   private static Stream<List<IpPort>> turns(ModelNftables tables, String chain) {
-    Matcher range = SLOTS.matcher(String.join("\n", tables.labels(TABLE, chain)));
+    Matcher range = SLOTS.matcher(tables.labels(TABLE, chain).getLast());
     if (!range.find()) {
       return Stream.empty();
     }
     boolean split = range.group(1).equals("groups");
-    boolean limited = range.group(1).startsWith("picks-");
-    String map = range.group(1) + (split || limited ? "" : ".v4");
+    String map = range.group(1) + (split ? "" : ".v4");
     Stream<SetElement> elements =
         IntStream.rangeClosed(Integer.parseInt(range.group(2)), Integer.parseInt(range.group(3)))
             .mapToObj(slot -> SetElement.of(map, RuleWriter.hostOrder(slot)))
             .map(key -> tables.lookup(TABLE, key).orElseThrow());
     return split
         ? elements.flatMap(group -> turns(tables, group.chain()))
-        : Stream.of(
-            elements.map(slot -> limited ? admitted(tables, slot) : backend(slot)).toList());
-  }
-
-  /** The backend of a slot with a connection limit. Simulated connections never fill one. */
-  private static IpPort admitted(ModelNftables tables, SetElement slot) {
-    String[] words = tables.labels(TABLE, slot.chain()).getFirst().split(" ", -1);
-    return new IpPort(InetAddress.ofLiteral(words[1]), Integer.parseInt(words[3]));
+        : Stream.of(elements.map(ServiceLookup::backend).toList());
   }
 
   private static IpPort backend(SetElement slot) {
