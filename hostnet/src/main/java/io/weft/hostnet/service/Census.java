@@ -10,6 +10,7 @@ import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.ServiceNetwork;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
       new Conntrack.Filter(
           PortRange.Protocol.TCP.number(), 0, ConntrackEntry.DNAT, ConntrackEntry.DNAT);
 
-  private record Route(int zone, Frontend frontend, NamedSet set) {
+  private record Route(int vni, int zone, Frontend frontend, NamedSet set) {
     /** The host's own connections, and all on a network with a gateway, are in zone 0. */
     boolean carries(ConntrackEntry entry) {
       IpPort called = entry.destination();
@@ -44,9 +45,18 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
     }
   }
 
-  /** Scans conntrack in the background. */
+  /** A local endpoint's address. */
+  record Client(int vni, InetAddress ip) {}
+
+  /**
+   * Scans conntrack in the background. It deletes the connections of {@code departed} clients,
+   * which no packet would ever close.
+   */
   static CompletableFuture<Census> take(
-      Conntrack conntrack, List<ServiceNetwork> networks, Map<Integer, Integer> zones) {
+      Conntrack conntrack,
+      List<ServiceNetwork> networks,
+      Map<Integer, Integer> zones,
+      Set<Client> departed) {
     Map<IpPort, List<Route>> routes = new HashMap<>();
     for (ServiceNetwork network : networks) {
       int zone = zones.getOrDefault(network.vni(), 0);
@@ -54,7 +64,7 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
         for (IpPort backend : frontend.limit().backends().keySet()) {
           routes
               .computeIfAbsent(backend, _ -> new ArrayList<>())
-              .add(new Route(zone, frontend, LimitRules.openSet(frontend, backend)));
+              .add(new Route(network.vni(), zone, frontend, LimitRules.openSet(frontend, backend)));
         }
       }
     }
@@ -63,9 +73,14 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
         .purge(
             TRANSLATED,
             entry -> {
-              routes.getOrDefault(entry.translatedDestination(), List.of()).stream()
-                  .filter(route -> entry.tcpState() <= TCP_ESTABLISHED && route.carries(entry))
-                  .forEach(route -> census.add(route.set(), entry));
+              for (Route route : routes.getOrDefault(entry.translatedDestination(), List.of())) {
+                if (entry.tcpState() <= TCP_ESTABLISHED && route.carries(entry)) {
+                  if (departed.contains(new Client(route.vni(), entry.source().ip()))) {
+                    return true;
+                  }
+                  census.add(route.set(), entry);
+                }
+              }
               return false;
             })
         .thenApply(_ -> census);

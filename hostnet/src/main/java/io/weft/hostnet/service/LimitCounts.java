@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,15 +77,19 @@ final class LimitCounts {
       first = null;
       due = true;
     }
-    due |= !sets.isEmpty() && !clients(planned).containsAll(clients(networks));
+    Set<Census.Client> departed = wanted.isEmpty() ? Set.of() : departed(networks, planned);
     sets = wanted;
     networks = planned;
     zones = plannedZones;
+    if (!departed.isEmpty()) {
+      first = null;
+      scan = Census.take(host.conntrack(), networks, zones, departed);
+    }
     if (sets.isEmpty() || before.containsAll(limits)) {
       return List.of();
     }
     try {
-      Census census = Census.take(host.conntrack(), networks, zones).join();
+      Census census = Census.take(host.conntrack(), networks, zones, Set.of()).join();
       return sets.stream()
           .flatMap(set -> census.establishedIn(set).stream().limit(set.size()))
           .toList();
@@ -92,10 +98,16 @@ final class LimitCounts {
     }
   }
 
-  private static Set<String> clients(List<ServiceNetwork> networks) {
+  private static Set<Census.Client> departed(
+      List<ServiceNetwork> before, List<ServiceNetwork> now) {
+    Set<Census.Client> departed = clients(before).collect(Collectors.toCollection(HashSet::new));
+    clients(now).forEach(departed::remove);
+    return departed;
+  }
+
+  private static Stream<Census.Client> clients(List<ServiceNetwork> networks) {
     return networks.stream()
-        .flatMap(network -> network.clients().values().stream())
-        .collect(Collectors.toSet());
+        .flatMap(n -> n.clients().keySet().stream().map(ip -> new Census.Client(n.vni(), ip)));
   }
 
   /** Asks for a recount. */
@@ -124,7 +136,7 @@ final class LimitCounts {
     }
     if (scan == null && (due || first != null)) {
       due &= first != null;
-      scan = Census.take(host.conntrack(), networks, zones);
+      scan = Census.take(host.conntrack(), networks, zones, Set.of());
     }
     return failures;
   }

@@ -200,7 +200,7 @@ class ConnectionLimitTest {
     serve(2);
     assertThat(burst(6)).isEqualTo(Map.of(REFUSED, 6));
     for (Socket socket : held.keySet()) {
-      assertThat(ask(socket)).startsWith(held.remove(socket));
+      assertThat(ask(socket)).startsWith(held.get(socket));
       socket.close();
     }
     until("the sets are empty", () -> counted().isEmpty());
@@ -221,6 +221,25 @@ class ConnectionLimitTest {
     forgetConnections();
     until("their places are free", () -> resync().isEmpty());
     assertThat(burst(8)).isEqualTo(Map.of("a", 2, "b", 2, "c", 2, REFUSED, 2));
+  }
+
+  @Test
+  void aDetachedClientLosesItsPlaces() throws Exception {
+    Pod stays = rig.attach(host, Map.of());
+    serve(2);
+    burst(5);
+    try (Socket other = ServiceRig.connect(stays.netns(), ADDRESSES.getFirst(), 80)) {
+      assertThat(counted()).hasSize(6);
+      client.sh("ip link delete eth0");
+      rig.pods.remove(client);
+      until(
+          "only the other client counts",
+          () -> {
+            serve(2);
+            return counted().size() == 1;
+          });
+      assertThat(ask(other)).matches("[abc] .*");
+    }
   }
 
   @Test
@@ -260,8 +279,10 @@ class ConnectionLimitTest {
     Map<InetAddress, MacAddress> macs = new HashMap<>();
     rig.pods.forEach(pod -> pod.record().ips().forEach(ip -> macs.put(ip, pod.record().mac())));
     List<IpPrefix> subnets = Stream.of("10.32.0.0/16", "fd00::/64").map(IpPrefix::parse).toList();
-    String port = DeviceNames.port(client.record().id());
-    Map<InetAddress, String> clients = Map.of(client.ip(false), port, client.ip(true), port);
+    Map<InetAddress, String> clients = new HashMap<>();
+    for (Pod pod : rig.pods.stream().filter(pod -> pod.node().equals(host)).toList()) {
+      pod.record().ips().forEach(ip -> clients.put(ip, DeviceNames.port(pod.record().id())));
+    }
     host.hairpin();
     host.services =
         List.of(
