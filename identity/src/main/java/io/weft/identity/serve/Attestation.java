@@ -1,11 +1,11 @@
 package io.weft.identity.serve;
 
-import io.weft.vxlan.desired.DeviceNames;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netlink.MessageWriter;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkSocket;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 

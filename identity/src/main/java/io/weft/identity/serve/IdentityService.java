@@ -1,7 +1,5 @@
 package io.weft.identity.serve;
 
-import java.util.Objects;
-import org.slf4j.LoggerFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -9,14 +7,15 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.weft.identity.core.Credential;
 import io.weft.identity.core.Grants;
 import io.weft.identity.core.IdentityController;
-import io.weft.overlay.agent.extension.ExtensionSlot;
-import java.security.SecureRandom;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.extension.ExtensionSlot;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -27,10 +26,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
- * Serves the newest {@link Grants}. Sockets and files each have a thread, so that a slow disk delays
- * no certificate. Thread-safe.
+ * Serves the newest {@link Grants}. Sockets and files each have a thread, so that a slow disk
+ * delays no certificate. Thread-safe.
  */
 public final class IdentityService implements AutoCloseable {
   private static final Grants NONE = new Grants("", List.of(), new TreeMap<>(), new TreeMap<>());

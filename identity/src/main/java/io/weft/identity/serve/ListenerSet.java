@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps a {@link Listener} in the namespace of each endpoint, on the event loop.
  *
  * <p>An endpoint's path is only a claim. The listener starts as soon as the path leads to a
- * namespace, because a client that is refused backs off for a second. It offers the endpoint's SVIDs
- * only after {@link Attestation}, which is repeated whenever they change.
+ * namespace, because a client that is refused backs off for a second. It offers the endpoint's
+ * SVIDs only after {@link Attestation}, which is repeated whenever they change.
  */
 final class ListenerSet {
   static final InetSocketAddress ADDRESS =

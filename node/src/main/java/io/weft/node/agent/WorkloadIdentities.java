@@ -1,19 +1,19 @@
 package io.weft.node.agent;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.weft.overlay.agent.control.Problem;
-import io.weft.node.datadir.HostFiles;
-import io.weft.overlay.agent.query.ReplicaQueries;
-import io.weft.overlay.agent.control.HostInput;
-import org.slf4j.LoggerFactory;
 import io.weft.identity.serve.IdentityService;
+import io.weft.node.datadir.HostFiles;
+import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.query.ReplicaQueries;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts workload identity once the cluster uses it. Until then no class of that module may load,
