@@ -98,7 +98,10 @@ final class ListenerSet {
   private void put(String id, Grants.Endpoint endpoint, Grants grants) {
     Map<String, Grants.Svid> svids = new HashMap<>();
     for (String name : endpoint.identities()) {
-      svids.computeIfAbsent(name, grants.svids()::get);
+      Grants.Svid svid = grants.svids().get(name);
+      if (svid != null) {
+        svids.put(name, svid);
+      }
     }
     Share share = new Share(endpoint, grants.trustDomain(), grants.roots(), svids);
     Claim known = claims.get(id);
@@ -117,7 +120,7 @@ final class ListenerSet {
     if (claim.site != null && !claim.site.equals(inode)) {
       leave(claim);
     }
-    String cause = "it has not got the endpoint's interface; connect the container again";
+    String cause = "it lacks the endpoint's interface; connect the container again";
     if (inode == null || inode.equals(host)) {
       cause = "it is not a container's namespace; check that the agent sees the runtime's mounts";
     } else if (!claim.attested) {

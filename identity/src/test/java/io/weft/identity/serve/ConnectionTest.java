@@ -84,7 +84,7 @@ class ConnectionTest {
       }
       var in = new ByteArrayInputStream(bytes.toByteArray());
       List<Frame> frames = new ArrayList<>();
-      while (wire.read(in) instanceof Frame frame) {
+      for (Frame frame = wire.read(in); frame != null; frame = wire.read(in)) {
         frames.add(frame);
       }
       return frames;

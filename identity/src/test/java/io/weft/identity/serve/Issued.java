@@ -20,10 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** Real certificates, and grants made of them. */
 final class Issued {
   static final String DOMAIN = "spiffe://test";
-  static final WorkloadCa CA = new WorkloadCa(ClusterCa.create("test", Instant.now()));
+  static final WorkloadCa CA = new WorkloadCa(createCa());
   static final Offer DENIED = new Offer.Refused(Status.PERMISSION_DENIED, "no identity selects it");
 
   private Issued() {}
+
+  private static ClusterCa createCa() {
+    return ClusterCa.create("test", Instant.now());
+  }
 
   static Grants.Svid svid(String name) {
     return svid(name, null);

@@ -46,7 +46,8 @@ class ListenerTest {
     final Listener listener;
 
     Server(Offer first) {
-      ServerSocketChannel socket = Listener.bind(new InetSocketAddress("127.0.0.1", 0));
+      ServerSocketChannel socket =
+          Listener.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
       port = socket.socket().getLocalPort();
       listener = new Listener(loop, socket, LIMITS, connections);
       offer(first);

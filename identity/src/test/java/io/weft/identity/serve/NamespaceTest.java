@@ -106,7 +106,8 @@ class NamespaceTest {
 
   private RawClient connect(NetworkNamespace namespace) throws Exception {
     while (true) {
-      if (tryConnect(namespace) instanceof Socket socket) {
+      Socket socket = tryConnect(namespace);
+      if (socket != null) {
         return keep(new RawClient(socket));
       }
       Thread.sleep(5);

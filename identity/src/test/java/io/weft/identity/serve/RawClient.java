@@ -33,7 +33,8 @@ final class RawClient implements AutoCloseable {
   /** Waits for a {@link Wire.Frame#outcome}. */
   String next() throws IOException {
     try {
-      while (wire.read(socket.getInputStream()) instanceof Wire.Frame frame) {
+      var in = socket.getInputStream();
+      for (var frame = wire.read(in); frame != null; frame = wire.read(in)) {
         if (!frame.outcome().isEmpty()) {
           return frame.outcome();
         }
