@@ -5,6 +5,7 @@ import io.weft.overlay.registry.WorkloadRoot;
 import io.weft.security.identity.Pem;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -29,34 +30,37 @@ record Bundle(List<WorkloadRoot> roots, List<X500Principal> names) {
     }
   }
 
-  /** When the previous root ends. */
-  long overlapEndMillis() {
-    return roots.size() < 2 ? Long.MAX_VALUE : roots.getFirst().sinceMillis() + OVERLAP_MILLIS;
+  /** When a root ends, which depends on its successor. */
+  private long rootEndMillis(int root) {
+    return root == 0 ? Long.MAX_VALUE : roots.get(root - 1).sinceMillis() + OVERLAP_MILLIS;
+  }
+
+  long nextChangeMillis(long nowMillis) {
+    return trusted(nowMillis).mapToLong(this::rootEndMillis).min().orElse(Long.MAX_VALUE);
   }
 
   List<Blob> certificates(long nowMillis) {
-    return roots.stream()
-        .limit(nowMillis < overlapEndMillis() ? 2 : 1)
-        .map(WorkloadRoot::certificate)
-        .toList();
+    return trusted(nowMillis).mapToObj(root -> roots.get(root).certificate()).toList();
+  }
+
+  private IntStream trusted(long nowMillis) {
+    return IntStream.range(0, roots.size()).filter(root -> nowMillis < rootEndMillis(root));
   }
 
   /** When a certificate stops being usable. */
   long endMillis(Held held) {
-    return switch (names.indexOf(held.issuer())) {
-      case -1 -> Long.MIN_VALUE;
-      case 0 -> held.expiryMillis();
-      default -> Math.min(held.expiryMillis(), overlapEndMillis());
-    };
+    int root = names.indexOf(held.issuer());
+    return root < 0 ? Long.MIN_VALUE : Math.min(held.expiryMillis(), rootEndMillis(root));
   }
 
   /** When a certificate is due for renewal. */
   long renewalMillis(Held held) {
     long halfLife = held.expiryMillis() - held.lifetimeMillis() / 2;
-    return switch (names.indexOf(held.issuer())) {
+    int root = names.indexOf(held.issuer());
+    return switch (root) {
       case -1 -> Long.MIN_VALUE;
       case 0 -> halfLife;
-      default -> Math.min(halfLife, roots.getFirst().sinceMillis() + RENEW_AFTER_MILLIS);
+      default -> Math.min(halfLife, roots.get(root - 1).sinceMillis() + RENEW_AFTER_MILLIS);
     };
   }
 }

@@ -74,10 +74,23 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
           boolean used = identity.files() != null || !ofContainers.isEmpty();
           List<String> claimable =
               DnsNames.claimable(registry.grant(self).orElseThrow(), ofContainers);
-          Set<String> names = used ? DnsNames.of(identity, services, claimable) : Set.of();
+          Set<String> names =
+              used
+                  ? DnsNames.of(identity, registry.identities().values(), services, claimable)
+                  : Set.of();
           permitted.put(name, new Need(identity, used, claimable, names));
         });
     return new Demand(permitted, claims);
+  }
+
+  /** Whether a key can stay in use. Containers that an earlier selector matched still have it. */
+  boolean continues(Demand before, String identity) {
+    Need now = permitted.get(identity);
+    Need then = before.permitted.get(identity);
+    return now != null
+        && then != null
+        && now.identity.network().equals(then.identity.network())
+        && now.identity.selector().equals(then.identity.selector());
   }
 
   private static List<String> selecting(

@@ -5,15 +5,17 @@ import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides a certificate's DNS names. Clients trust these, so each needs an admin's consent. */
+/** Decides a certificate's DNS names. Clients trust these, so a container cannot choose freely. */
 final class DnsNames {
   static final int MAX_CONTAINER_NAMES = 64;
   private static final int MAX_SERVICE_NAMES = 16;
@@ -31,26 +33,39 @@ final class DnsNames {
     return names.stream()
         .filter(name -> !host.isWorker() || (!scope.names().isEmpty() && scope.allowsName(name)))
         .map(name -> name.toLowerCase(Locale.ROOT))
-        .filter(DnsNames::isValid)
+        .filter(name -> LABEL.matcher(name).matches()) // a dot would reach other domains
         .distinct()
         .sorted()
         .limit(MAX_CONTAINER_NAMES)
         .toList();
   }
 
-  /** All names of a certificate, each also within the network's domain. */
+  /**
+   * All names of a certificate, each also within the network's domain. A container's name cannot
+   * stand in for that of one of the network's identities or services.
+   */
   static SortedSet<String> of(
-      WorkloadIdentity identity, List<Service> services, List<String> claimable) {
+      WorkloadIdentity identity,
+      Collection<WorkloadIdentity> identities,
+      List<Service> services,
+      List<String> claimable) {
+    String network = identity.network();
+    Set<String> reserved = new HashSet<>();
+    identities.stream()
+        .filter(i -> i.network().equals(network))
+        .forEach(i -> reserved.add(i.name()));
+    services.stream().filter(s -> s.network().equals(network)).forEach(s -> reserved.add(s.name()));
     Stream<String> ofServices =
         services.stream()
-            .filter(s -> s.isBalanced() && s.network().equals(identity.network()))
+            .filter(s -> s.isBalanced() && s.network().equals(network))
             // Only if every endpoint with the identity is one of its backends.
             .filter(s -> s.balancing().selector().matches(identity.selector().labels()))
             .map(Service::name)
             .limit(MAX_SERVICE_NAMES);
-    return Stream.of(Stream.of(identity.name()), ofServices, claimable.stream())
+    Stream<String> ofContainers = claimable.stream().filter(name -> !reserved.contains(name));
+    return Stream.of(Stream.of(identity.name()), ofServices, ofContainers)
         .flatMap(names -> names)
-        .flatMap(name -> Stream.of(name, name + "." + identity.network() + ".weft"))
+        .flatMap(name -> Stream.of(name, name + "." + network + ".weft"))
         .filter(DnsNames::isValid)
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -141,7 +141,7 @@ public final class IdentityController implements Controller {
     if (refreshDemand() || due) {
       long nowMillis = cluster.localCa().now().toEpochMilli();
       dueNanos = context.inMillis(MAX_SLEEP_MILLIS);
-      wakeAt(bundle.overlapEndMillis(), nowMillis);
+      wakeAt(bundle.nextChangeMillis(nowMillis), nowMillis);
       demand.permitted().forEach((name, need) -> review(need, renewal(name), nowMillis));
       publish(nowMillis);
     }
@@ -160,11 +160,12 @@ public final class IdentityController implements Controller {
       return false;
     }
     inputs = now;
+    Demand before = demand;
     demand = Demand.of(view, context.self, services, now.endpoints.values());
     if (!bundle.roots().equals(view.workloadRoots())) {
       bundle = Bundle.of(view.workloadRoots());
     }
-    renewals.keySet().retainAll(demand.permitted().keySet());
+    renewals.keySet().removeIf(name -> !demand.continues(before, name));
     demand
         .permitted()
         .forEach(
@@ -197,7 +198,7 @@ public final class IdentityController implements Controller {
             && (held == null
                 || bundle.renewalMillis(held) <= nowMillis
                 || !held.hasLifetime(need.identity().lifetimeMillis())
-                || !held.names().containsAll(need.names()));
+                || !held.names().equals(need.names()));
     if (renewal.review(due)
         && !bundle.roots().isEmpty()
         && renewals.values().stream().filter(other -> other.requesting).count() < MAX_IN_FLIGHT) {

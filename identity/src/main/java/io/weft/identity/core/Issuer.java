@@ -2,6 +2,7 @@ package io.weft.identity.core;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.weft.gossip.budget.TokenBucket;
 import io.weft.identity.proto.SignRequest;
 import io.weft.identity.proto.SignResponse;
 import io.weft.overlay.agent.control.HostContext;
@@ -21,6 +22,8 @@ import java.security.InvalidKeyException;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class Issuer {
   private static final int MAX_REQUEST_BYTES = 32 << 10;
   private static final long RETRY_MILLIS = 1_000;
+  private static final int WORKER_BURST = 64;
 
   private final ClusterContext cluster;
   private final HostContext context;
   private final Function<ClusterCa, WorkloadCa> derive;
+  private final Map<NodeId, TokenBucket> budgets = new HashMap<>();
   private @Nullable ClusterCa source;
   private @Nullable WorkloadCa derived;
   private boolean publishing;
@@ -135,10 +140,14 @@ final class Issuer {
     if (ca == null) {
       return refusal("the voter does not have the CA's key yet");
     }
+    if (!affords(host)) {
+      return refusal("this worker requests more than a certificate a second");
+    }
     Instant now = cluster.localCa().now();
     var names =
         DnsNames.of(
             identity,
+            view().identities().values(),
             view().services(),
             DnsNames.claimable(view().grant(host).orElseThrow(), request.getContainerNamesList()));
     Blob certificate = ca.issue(identity, key, names, now);
@@ -151,6 +160,21 @@ final class Issuer {
     return SignResponse.newBuilder()
         .setCertificate(ByteString.copyFrom(certificate.toByteArray()))
         .build();
+  }
+
+  /** Each certificate is audited, so a worker could otherwise flush the log with its own. */
+  private boolean affords(NodeId host) {
+    if (!view().grant(host).orElseThrow().isWorker()) {
+      return true;
+    }
+    budgets.values().removeIf(unused -> unused.tokens(context.now()) == WORKER_BURST);
+    TokenBucket budget =
+        budgets.computeIfAbsent(host, _ -> new TokenBucket(WORKER_BURST, 1_000_000_000));
+    if (budget.tokens(context.now()) < 1) {
+      return false;
+    }
+    budget.charge(context.now(), 1);
+    return true;
   }
 
   private static SignResponse refusal(String cause) {

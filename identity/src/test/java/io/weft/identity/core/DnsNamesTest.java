@@ -18,7 +18,7 @@ class DnsNamesTest {
   @Test
   void aWorkerClaimsOnlyTheNamesThatItsScopeLists() {
     Grant scoped = Grant.worker(new Scope(List.of(), Map.of(), List.of(), List.of("ci-*")));
-    List<String> names = List.of("DB", "ci-1", "*.example", "a..b", "ci-\n");
+    List<String> names = List.of("DB", "ci-1", "*.example", "a..b", "ci-\n", "ci-1.red.weft");
 
     assertThat(DnsNames.claimable(Grant.ADMIN, names)).containsExactly("ci-1", "db");
     assertThat(DnsNames.claimable(Grant.WORKER, names)).isEmpty();
@@ -35,7 +35,11 @@ class DnsNamesTest {
             service("other", "red", selector("app", "api")),
             service("db", "blue", selector("app", "db")));
 
-    assertThat(DnsNames.of(identity, services, List.of("api-1")))
+    var pay = new WorkloadIdentity("pay", "blue", selector("app", "pay"), List.of(), 60_000, null);
+
+    assertThat(
+            DnsNames.of(identity, List.of(identity, pay), services, List.of("api-1", "db", "pay")))
+        .as("a container's name is not that of another service or identity")
         .containsExactlyInAnyOrder(
             "api", "api.blue.weft", "shop", "shop.blue.weft", "api-1", "api-1.blue.weft");
   }

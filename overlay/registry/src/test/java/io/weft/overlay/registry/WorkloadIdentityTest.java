@@ -87,6 +87,16 @@ class WorkloadIdentityTest {
   }
 
   @Test
+  void aNameNeverStandsInForAnId() {
+    String id = host(2).hex().substring(0, 12);
+    log.done(put("db", id));
+    log.done(new ReleaseHost(host(2)));
+    log.done(new RegisterHost(host(4), id));
+    assertThat(log.refused(put("db", id)).message()).contains("there is no host");
+    assertThat(holders()).isEmpty();
+  }
+
+  @Test
   void aCommandCannotChooseItsPins() {
     var pins = new TreeMap<>(Map.of("host2", host(3)));
     log.done(new PutIdentity(put("db", "host2").identity().withPins(pins)));

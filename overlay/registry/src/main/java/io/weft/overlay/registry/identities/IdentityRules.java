@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityRules {
   private static final CommandResult DONE = new CommandResult.Done(new CommandResult.Nothing());
 
-  /** The digits of {@link NodeId#shortForm}. */
-  private static final int MIN_ID_DIGITS = 12;
+  /** At least {@link NodeId#shortForm}. Never a name, which any host that joins could choose. */
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{12,}");
+
+  /** Rotations can follow each other within an old root's hour of trust. */
+  private static final int MAX_ROOTS = 8;
 
   private IdentityRules() {}
 
@@ -55,7 +59,7 @@ public final class IdentityRules {
       if (found.size() != 1) {
         return Refusals.invalid(
             (found.isEmpty()
-                    ? "there is no host '%s'; it must join before an identity can name it"
+                    ? "there is no host '%s'; join it first, or give an ID from 'weft node ls'"
                     : "several hosts are named '%s'; give an ID from 'weft node ls'")
                 .formatted(name));
       }
@@ -85,12 +89,10 @@ public final class IdentityRules {
     if (known != null && known.state() == HostState.ACTIVE) {
       return List.of(known);
     }
+    boolean byId = ID.matcher(name).matches();
     return data.hostList().stream()
         .filter(host -> host.state() == HostState.ACTIVE)
-        .filter(
-            host ->
-                host.name().equals(name)
-                    || (name.length() >= MIN_ID_DIGITS && host.id().hex().startsWith(name)))
+        .filter(host -> byId ? host.id().hex().startsWith(name) : host.name().equals(name))
         .toList();
   }
 
@@ -110,7 +112,7 @@ public final class IdentityRules {
         .forEach(identity -> remove(data, identity.name()));
   }
 
-  /** Keeps the previous root too, whose certificates are still in use. */
+  /** Keeps earlier roots too, whose certificates may still be in use. */
   static CommandResult publish(RegistryData data, WorkloadRoot root) {
     Refused bad = Refusals.blob("the root certificate", root.certificate());
     if (bad != null) {
@@ -121,7 +123,7 @@ public final class IdentityRules {
     }
     if (data.workloadRoots.stream().noneMatch(known -> known.caHash().equals(root.caHash()))) {
       data.workloadRoots =
-          Stream.concat(Stream.of(root), data.workloadRoots.stream().limit(1)).toList();
+          Stream.concat(Stream.of(root), data.workloadRoots.stream()).limit(MAX_ROOTS).toList();
     }
     return DONE;
   }

@@ -7,6 +7,8 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -23,6 +25,7 @@ public final class Savepoint {
   private final PersistentMap<ResourceId, DnsRecordSet> dns;
   private final int dnsBytes;
   private final PersistentMap<String, WorkloadIdentity> identities;
+  private final List<WorkloadRoot> workloadRoots;
   private final PersistentMap<ResourceId, String> owners;
 
   /** Must precede the entry's first change. */
@@ -35,6 +38,7 @@ public final class Savepoint {
     dns = data.dns;
     dnsBytes = data.dnsBytes;
     identities = data.identities;
+    workloadRoots = data.workloadRoots;
     owners = data.owners;
   }
 
@@ -48,6 +52,7 @@ public final class Savepoint {
     data.dns = dns;
     data.dnsBytes = dnsBytes;
     data.identities = identities;
+    data.workloadRoots = workloadRoots;
     data.owners = owners;
     data.changedByName.clear();
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Certificates through the faults that a day's lifetime must outlast (INV-ID-1). */
 @Tag("ci")
-final class WorkloadIdentityTest {
+final class CertificateRenewalTest {
   private record Event(double seconds, String kind, int host, String detail) {}
 
   private final List<Event> events = new ArrayList<>();
@@ -102,6 +102,15 @@ final class WorkloadIdentityTest {
     assertThat(served(at(26, 3))).containsExactly("db", "db");
     assertThat(served(at(90, 3))).isEmpty();
     assertThat(issuedTo("host h3 ")).allMatch(seconds -> seconds < 15);
+  }
+
+  @Test
+  void aNewSelectorBringsANewKey() {
+    start(
+        "",
+        "- {at: 8s, attach: {network: blue, labels: {app: report}}}\n  - {at: 20s, declareIdentity: {name: db, network: blue, select: {app: report}, hosts: [1, 3], lifetime: 60s}}");
+    Grants before = at(15, 3).grants().orElseThrow();
+    assertThat(at(25, 3).grants().orElseThrow().svids()).hasSize(1).isNotEqualTo(before.svids());
   }
 
   @Test
