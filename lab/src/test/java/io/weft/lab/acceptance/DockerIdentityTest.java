@@ -34,10 +34,10 @@ final class DockerIdentityTest {
   private static final String LOGIN = "docker exec orders" + QUERY;
   private static final String THROUGH_PROXY = "curl -sS -m 5 http://127.0.0.1:8000";
 
-  /** Prints the response's text. The stream stays open, so curl ends by its timeout. */
+  /** Prints the response's text. A granted call stays open, so curl ends by its timeout. */
   private static final String FETCH_SVID =
       """
-      head -c 5 /dev/zero | docker exec -i %s curl -siN -m 1 --http2-prior-knowledge --data-binary @- \\
+      head -c 5 /dev/zero | docker exec -i %s curl -siN -m %d --http2-prior-knowledge --data-binary @- \\
         -H 'content-type: application/grpc' -H 'te: trailers' -H 'workload.spiffe.io: true' \\
         http://127.0.0.11:7943/SpiffeWorkloadAPI/FetchX509SVID | tr -c '[:print:]' ' '
       """;
@@ -212,7 +212,7 @@ final class DockerIdentityTest {
   private static void assertServed(Host host, String container, String identity) {
     eventually(
         () ->
-            assertThat(host.sh(FETCH_SVID.formatted(container)))
+            assertThat(host.sh(FETCH_SVID.formatted(container, 1)))
                 .contains("spiffe://weft/" + identity));
   }
 
@@ -221,7 +221,7 @@ final class DockerIdentityTest {
     StringBuilder responses = new StringBuilder();
     eventually(
         () ->
-            assertThat(responses.append(host.sh(FETCH_SVID.formatted(container))))
+            assertThat(responses.append(host.sh(FETCH_SVID.formatted(container, 10))))
                 .contains("grpc-status: 7"));
     assertThat(responses).doesNotContain("spiffe://weft/");
   }
