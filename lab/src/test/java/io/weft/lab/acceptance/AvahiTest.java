@@ -49,7 +49,9 @@ final class AvahiTest {
 
   /** The daemon sees only the endpoint's interface. Its clients reach it over the host's D-Bus. */
   private static EndpointView startAvahi(Host host, String name) throws Exception {
-    host.sh(SERVICE + " install avahi; useradd --system avahi; ip netns add " + name);
+    // D-Bus ignores the policy of a user that does not exist when it starts.
+    host.sh("useradd --system --no-log-init avahi");
+    host.sh(SERVICE + " install avahi; ip netns add " + name);
     until("the host knows the network", () -> !host.client().networks().networks().isEmpty());
     EndpointView endpoint =
         host.client()
