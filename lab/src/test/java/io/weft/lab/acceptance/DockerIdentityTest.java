@@ -96,7 +96,7 @@ final class DockerIdentityTest {
   @AfterAll
   void keepLogs() {
     for (Host host : byPrompt.values()) {
-      host.run("cp /var/lib/weft/agent.log $HOSTS_LOGS/$(hostname)-agent.log");
+      host.run("cat /var/lib/weft/agent.log* >$HOSTS_LOGS/$(hostname)-weft-up.log");
       ClusteredProgram.removeContainers(host);
     }
   }
@@ -193,7 +193,7 @@ final class DockerIdentityTest {
     String before = worker.sh(files);
 
     hosts.partition();
-    byPrompt.values().parallelStream().forEach(host -> host.sh("weft restart"));
+    byPrompt.values().parallelStream().forEach(DockerIdentityTest::crashAndRestart);
     start(worker, "late", "orders");
     assertServed(worker, "late", "orders");
     assertThat(worker.sh(files)).isEqualTo(before);
@@ -201,6 +201,17 @@ final class DockerIdentityTest {
     hosts.heal();
     awaitOutput(worker, LOGIN, "orders");
     awaitOutput(worker, THROUGH_PROXY, "3 orders");
+  }
+
+  /** In a partition, {@code weft restart} would wait 45 s for the other host's names. */
+  private static void crashAndRestart(Host host) {
+    host.sh(
+        """
+        pid=$(ss -Hlxp src /run/weft/weft.sock | grep -oP 'pid=\\K\\d+')
+        kill -KILL $pid
+        tail -s 0.1 --pid $pid -f /dev/null
+        """);
+    host.startAgent();
   }
 
   private static void start(Host host, String name, String app) {
