@@ -211,12 +211,8 @@ public final class TableChange extends RuleSink implements TableEditor {
           .attributeBe32(3, SET_TIMEOUT_EVAL)
           .attribute(11, Expressions.be64(set.timeoutMillis()));
     }
-    if (set.size() > 0) {
-      int description = message.attributeBe32(12, set.gcMillis()).begin(9 | NESTED);
-      message.attributeBe32(1, set.size()).end(description);
-    }
     List<Field> value = set.value();
-    if (set.isVerdictMap()) {
+    if (value != null && value.isEmpty()) {
       message.attributeBe32(3, SET_MAP).attributeBe32(6, DATA_VERDICT);
     } else if (value != null) {
       NamedSet layout = NamedSet.of("", value.toArray(Field[]::new));

@@ -174,8 +174,7 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             null,
             null,
             null,
-            "version=canary:10,stable:90",
-            null);
+            "version=canary:10,stable:90");
     List<String> states = List.of("unhealthy", "draining", "healthy");
     List<BackendView> backends =
         IntStream.range(0, 30)

@@ -68,8 +68,6 @@ public final class Marks {
           "started-offline",
           "started-on-full-disk",
           "suspicion-refuted",
-          "svid-refused",
-          "svid-renewed",
           "traffic-healed",
           "tunnel-idle",
           "tunnel-rekeyed",

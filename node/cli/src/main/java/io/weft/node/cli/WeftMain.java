@@ -11,7 +11,6 @@ import io.weft.node.cli.diagnostics.TunnelsCommand;
 import io.weft.node.cli.diagnostics.VerifyCommand;
 import io.weft.node.cli.host.LeaveCommand;
 import io.weft.node.cli.host.TokenCommand;
-import io.weft.node.cli.identities.IdentityCommand;
 import io.weft.node.cli.keys.CaCommand;
 import io.weft.node.cli.keys.KeysCommand;
 import io.weft.node.cli.manifests.ApplyCommand;
@@ -191,7 +190,6 @@ public final class WeftMain extends CommandGroup {
         new NetworkCommand(),
         new ServiceCommand(),
         new PolicyCommand(),
-        new IdentityCommand(),
         new FlowsCommand(),
         new IpamCommand(),
         new AttachCommand(),

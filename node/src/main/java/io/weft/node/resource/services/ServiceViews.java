@@ -140,8 +140,7 @@ public final class ServiceViews {
         health.maxFails(),
         health.ejectMillis(),
         spec.preserveClient() ? true : null,
-        Objects.toString(spec.split(), null),
-        spec.maxConnections() == 0 ? null : spec.maxConnections());
+        Objects.toString(spec.split(), null));
   }
 
   static ServiceSpec spec(BalancerView view) {

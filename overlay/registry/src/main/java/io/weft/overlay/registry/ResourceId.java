@@ -13,8 +13,7 @@ public record ResourceId(Kind kind, String name) implements Comparable<ResourceI
     SERVICE,
     POLICY,
     ROUTE,
-    DNS,
-    IDENTITY;
+    DNS;
 
     public String text() {
       return name().toLowerCase(Locale.ROOT);

@@ -6,7 +6,6 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
-import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -276,7 +275,7 @@ public final class Sandboxes implements AutoCloseable {
                 record.id(),
                 described.metadata(),
                 policies,
-                control.read(ServiceQueries::labelUses),
+                control.balancedServices(),
                 optionalLabels ? share : new MetadataBudget.Share(0, share.limits()));
     Stage stage;
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {

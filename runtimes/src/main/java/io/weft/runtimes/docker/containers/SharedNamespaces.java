@@ -2,7 +2,6 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
@@ -104,9 +103,7 @@ final class SharedNamespaces {
     Set<String> keys =
         new TreeSet<>(
             MetadataBudget.required(
-                    merged,
-                    control.policiesOf(endpoint.record()),
-                    control.read(ServiceQueries::labelUses))
+                    merged, control.policiesOf(endpoint.record()), control.balancedServices())
                 .keySet());
     guest.labels.keySet().stream()
         .filter(key -> key.startsWith(WeftLabels.PREFIX))

@@ -80,10 +80,7 @@ public final class Wire {
     }
   }
 
-  /**
-   * Adds the kinds and keys {@code dns}, a custom record set or forwarded zone, and {@code
-   * identity}.
-   */
+  /** Adds the kind and key {@code dns}: a custom record set or forwarded zone. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record RegistryChangeView(
       String kind,
@@ -93,22 +90,18 @@ public final class Wire {
       @Nullable HostView host,
       @Nullable PolicyView policy,
       @Nullable ServiceView service,
-      @Nullable DnsRecordView dns,
-      @Nullable IdentityView identity) {
+      @Nullable DnsRecordView dns) {
     public RegistryChangeView(
         String kind,
         String id,
         @Nullable NetworkView network,
         @Nullable LeaseView lease,
         @Nullable HostView host) {
-      this(kind, id, network, lease, host, null, null, null, null);
+      this(kind, id, network, lease, host, null, null, null);
     }
   }
 
-  /**
-   * Adds {@code split}, such as {@code version=stable:90,canary:10}. Adds {@code maxConnections}:
-   * the most open connections from one client host to each backend.
-   */
+  /** Adds {@code split}, such as {@code version=stable:90,canary:10}. */
   public record BalancerView(
       SortedMap<String, String> selector,
       List<String> ports,
@@ -120,8 +113,7 @@ public final class Wire {
       @Nullable Integer maxFails,
       @Nullable Long ejectMillis,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean preserveClient,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String split,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer maxConnections) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String split) {}
 
   public record ServiceRequest(
       String name,

@@ -1,5 +1,0 @@
-/** Tests of the Workload API and the files. */
-@NullMarked
-package io.weft.identity.serve;
-
-import org.jspecify.annotations.NullMarked;
