@@ -47,6 +47,7 @@
     <module>overlay/raft-engine</module>
     <module>overlay/registry</module>
     <module>overlay</module>
+    <module>identity</module>
     <module>node/cli</module>
     <module>node</module>
     <module>runtimes</module>
@@ -84,6 +85,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <jackson.version>2.23.1</jackson.version>
     <jacoco.version>0.8.14</jacoco.version>
+    <java-spiffe.version>0.8.17</java-spiffe.version>
     <jimfs.version>1.3.1</jimfs.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>

@@ -118,6 +118,21 @@ is_rejected() { # SERVER CLIENT...
     "${@:2}" busybox sh -c "timeout 10 wget --spider http://$1/busybox 2>&1; true"
 }
 
+# A service lets container "web" have two connections to pod "db", and a third once one has closed.
+limits_connections() {
+  local pid
+  pid=$(on 1 docker inspect -f '{{.State.Pid}}' web) &&
+    api 1 services --json '{"name": "capped", "network": "weft", "ip": "10.60.255.200",
+      "balancer": {"selector": {"app": "db"}, "ports": ["80"], "maxConnections": 2}}' || return
+  # shellcheck disable=SC2016 # for the inner shell
+  eventually on 1 nsenter -n -t "$pid" timeout 20 bash -c 'service=/dev/tcp/10.60.255.200/80
+    exec 4<>$service 5<>$service || exit
+    [[ $(: 2>&1 6<>$service) == *refused* ]] || { echo "the third connection was not refused" && exit 1; }
+    exec 4>&-
+    until : 6<>$service; do sleep 0.2; done' &&
+    api 1 services/capped -X DELETE
+}
+
 # A transfer between container "web" and pod "db" must make progress, and stay within 10 % of the limit.
 is_limited() { # KBITS PORT [IPERF_OPTION]
   local pid address

@@ -90,6 +90,17 @@ groups:
           summary: "Over 10% of DNS queries fail on {{ $labels.instance }}"
           description: Check the host's upstream name servers.
 
+      # Below 10 segments a second, a few lost packets would exceed the threshold.
+      - alert: WeftContainerRetransmits
+        expr: >-
+          rate(weft_container_tcp_retransmitted_segments_total[5m]) / rate(weft_container_tcp_sent_segments_total[5m]) > 0.01
+          and rate(weft_container_tcp_retransmitted_segments_total[5m]) + rate(weft_container_tcp_sent_segments_total[5m]) > 10
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Container {{ $labels.name }} on {{ $labels.instance }} retransmits over 1% of its TCP segments"
+          description: Run 'weft top' there, and compare the tunnels' loss with the container's.
+
       - alert: WeftWarning
         expr: weft_warning{code!~"hosts-unreachable|isolated|no-quorum|tunnels-down|tunnels-connecting|policy-unenforced|addresses-low|unencrypted"} > 0
         for: 10m

@@ -111,7 +111,8 @@ class ReferenceDocsTest {
 
   private static Set<String> agentSources(String containing) throws IOException {
     Set<String> sources = new TreeSet<>();
-    for (String module : List.of("overlay/registry", "overlay", "node/cli", "node", "runtimes")) {
+    for (String module :
+        List.of("overlay/registry", "overlay", "identity", "node/cli", "node", "runtimes")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           sources.add(Files.readString(file));

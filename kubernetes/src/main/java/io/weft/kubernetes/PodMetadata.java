@@ -3,6 +3,7 @@ package io.weft.kubernetes;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.records.LabelGroup;
@@ -11,7 +12,6 @@ import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.BandwidthOptions;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyLabels;
-import io.weft.overlay.registry.Service;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,8 +42,7 @@ final class PodMetadata {
    * Builds a pod's endpoint metadata. If the labels do not all fit, keeps the {@link
    * MetadataBudget#required} ones.
    */
-  static Metadata of(
-      Pod pod, Namespace namespace, NetworkPolicies policies, List<Service> services) {
+  static Metadata of(Pod pod, Namespace namespace, NetworkPolicies policies, List<LabelUse> uses) {
     ObjectMeta meta = pod.getMetadata();
     Map<String, String> identity =
         Map.of(NAMESPACE, meta.getNamespace(), POD, meta.getName(), UID, uid(pod));
@@ -72,7 +71,7 @@ final class PodMetadata {
                     PolicyLabels.PORT + port.getName(),
                     port.getProtocol().toLowerCase(Locale.ROOT) + "/" + port.getContainerPort()));
     SortedMap<String, String> labels =
-        fit(all) ? all : MetadataBudget.required(all, policies, services);
+        fit(all) ? all : MetadataBudget.required(all, policies, uses);
     labels.putAll(identity);
     Stream.of(LabelGroup.values())
         .filter(group -> !group.withContext(labels).equals(group.withContext(all)))

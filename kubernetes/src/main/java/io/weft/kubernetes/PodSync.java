@@ -12,11 +12,11 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.registry.NetworkPolicies;
-import io.weft.overlay.registry.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
 
   void reconcile(Watches watches) {
     NetworkPolicies stored = storedPolicies();
-    List<Service> services = calls.services(ServiceQueries::balancedServices);
+    List<LabelUse> uses = calls.services(ServiceQueries::labelUses);
     List<CompletableFuture<LocalEndpoint>> updates = new ArrayList<>();
     for (LocalEndpoint endpoint : calls.endpoints(EndpointQueries::localEndpoints)) {
       Map<String, String> labels = endpoint.record().labels();
@@ -63,7 +63,7 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
               watches.namespaces.getStore().getByKey(namespace),
               uid,
               stored,
-              services);
+              uses);
       if (cached.isPresent() && !cached.get().labels().equals(labels)) {
         fetch(namespace, name, uid)
             .ifPresent(metadata -> updates.add(relabelOrIsolate(endpoint, metadata)));
@@ -110,7 +110,7 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
         client.namespaces().withName(namespace).get(),
         uid,
         storedPolicies(),
-        calls.services(ServiceQueries::balancedServices));
+        calls.services(ServiceQueries::labelUses));
   }
 
   /**
@@ -122,9 +122,9 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
       @Nullable Namespace namespace,
       String uid,
       NetworkPolicies stored,
-      List<Service> services) {
+      List<LabelUse> uses) {
     return pod != null && namespace != null && (uid.isEmpty() || uid.equals(PodMetadata.uid(pod)))
-        ? Optional.of(PodMetadata.of(withoutConflictingLimits(pod), namespace, stored, services))
+        ? Optional.of(PodMetadata.of(withoutConflictingLimits(pod), namespace, stored, uses))
         : Optional.empty();
   }
 

@@ -1,6 +1,7 @@
 package io.weft.hostnet.service;
 
 import io.weft.linux.ffi.KernelModules;
+import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.DesiredState;
@@ -26,6 +27,7 @@ public final class ServiceManager implements Manager {
   private final ServiceBridges bridges;
   private final ServiceTables tables;
   private final Connections connections;
+  private final LimitCounts counts;
   private @Nullable List<ServiceNetwork> rendered;
   private List<DesiredGateway> routers = List.of();
   private Map<Integer, Integer> zones = Map.of();
@@ -41,6 +43,7 @@ public final class ServiceManager implements Manager {
     bridges = new ServiceBridges(host);
     tables = new ServiceTables(host.nftables());
     connections = new Connections(host);
+    counts = new LimitCounts(host);
   }
 
   @Override
@@ -78,10 +81,12 @@ public final class ServiceManager implements Manager {
             .toList();
     boolean changed =
         !routing.equals(routers) || !networks.equals(rendered) || !planned.equals(zones);
+    List<SetElement> open = List.of();
     if (changed) {
       zones = planned;
       routers = routing;
       tables.render(networks, routers, zones, TrafficReader.Needs.of(networks).any());
+      open = counts.plan(networks, zones);
       rendered = networks;
     }
     Map<String, LinkState> now = host.snapshot().links();
@@ -92,7 +97,7 @@ public final class ServiceManager implements Manager {
       bridges.retain(networks);
       onBridges(networks, bridges::prepare);
     }
-    boolean repaired = tables.apply();
+    boolean repaired = tables.apply(open);
     if (repaired) {
       connections.tablesRepaired();
     }
@@ -100,10 +105,14 @@ public final class ServiceManager implements Manager {
       onBridges(networks, bridges::announce);
       connections.update(networks, depth);
     }
+    if (repaired || depth == ReconcileDepth.RESYNC) {
+      counts.schedule();
+    }
     idle = networks.isEmpty();
     return ApplyReport.repaired(
             repaired ? List.of("the table weft-services was modified or deleted") : List.of())
-        .and(connections.failures());
+        .and(connections.failures())
+        .and(counts.advance());
   }
 
   private void requireBrNetfilter(List<ServiceNetwork> networks) {

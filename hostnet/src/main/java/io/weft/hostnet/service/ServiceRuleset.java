@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>A traffic split adds one lookup: svc-F picks a group's chain, which then picks the slot.
+ * {@link LimitRules} picks the slot for a service with a connection limit.
  */
 final class ServiceRuleset {
   static final Table INET = Table.inet("weft-services");
@@ -293,13 +294,7 @@ final class ServiceRuleset {
     String entry = "pub-" + chain;
     checkSources(part.rules, entry, frontend, ipv6, RuleWriter::drop);
     if (frontend.slots().isEmpty()) {
-      // Nothing listens on port 0, so the host refuses, even if a program has the published port.
-      part.rules
-          .rule(entry)
-          .family(ipv6)
-          .protocol(frontend.protocol().number())
-          .nat()
-          .toPortZero(ipv6);
+      refuseOnHost(part.rules.rule(entry), frontend);
     } else {
       if (frontend.preserveClient()) {
         ReturnRules.markOutsideClients(part.rules, entry);
@@ -309,10 +304,20 @@ final class ServiceRuleset {
           .nat()
           .markConnection(KernelIds.CONNMARK_PUBLISHED, KernelIds.CONNMARK_PUBLISHED)
           .jump(chain);
+      if (frontend.isLimited()) { // all backends are full
+        int marks = KernelIds.CONNMARK_PUBLISHED | KernelIds.CONNMARK_PRESERVED;
+        refuseOnHost(part.rules.rule(entry).nat().markConnection(marks, 0), frontend);
+      }
     }
     frontend
         .published()
         .forEach(host -> part.elements.add(hostPort(frontend, host, ipv6).jumpingTo(entry)));
+  }
+
+  /** Nothing listens on port 0, so the host refuses, even if a program has the published port. */
+  private static void refuseOnHost(RuleWriter rule, Frontend frontend) {
+    boolean ipv6 = frontend.isIpv6();
+    rule.family(ipv6).protocol(frontend.protocol().number()).nat().toPortZero(ipv6);
   }
 
   /**
@@ -392,10 +397,19 @@ final class ServiceRuleset {
     } else {
       choice.toNextChain(GROUPS, first, slot - first);
     }
+    if (frontend.isLimited()) { // the chosen group is full
+      for (int i = 0; i < groups.size(); i++) {
+        part.rules.rule(chain).jump(chain + "-" + i);
+      }
+    }
   }
 
   private static void balance(
       Part part, String chain, Frontend frontend, String map, Frontend.Group group) {
+    if (frontend.isLimited()) {
+      part.elements.addAll(LimitRules.balance(part.rules, chain, frontend, group));
+      return;
+    }
     boolean ipv6 = frontend.isIpv6();
     NamedSet slots =
         NamedSet.of(name(map, ipv6), Field.sequence(0, 1))

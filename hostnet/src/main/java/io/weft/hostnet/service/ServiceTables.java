@@ -1,6 +1,7 @@
 package io.weft.hostnet.service;
 
 import io.weft.hostnet.service.ServiceRuleset.Part;
+import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetContents;
@@ -9,6 +10,7 @@ import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.desired.DesiredGateway;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.ServiceNetwork;
+import java.net.InetAddress;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +28,8 @@ final class ServiceTables {
   private final Map<Key, Part> parts = new HashMap<>();
   private final BitSet ids = new BitSet();
   private List<SetElement> clients = List.of();
+  private Map<InetAddress, Set<NamedSet>> openSets = Map.of();
+  private LimitRules.Tracking tracking = LimitRules.tracking(openSets);
   private List<Map.Entry<TableReconciler, Ruleset>> rulesets = List.of();
 
   ServiceTables(Nftables nftables) {
@@ -33,9 +37,22 @@ final class ServiceTables {
     bridge = new TableReconciler(nftables, ServiceRuleset.BRIDGE);
   }
 
-  /** Installs what was last rendered, and returns whether that was a repair. */
-  boolean apply() {
-    return TableReconciler.applyAll(rulesets, contents);
+  /**
+   * Installs what was last rendered, and returns whether that was a repair.
+   *
+   * @param open the first elements of the {@link LimitRules#openSet}s that do not exist yet
+   */
+  boolean apply(List<SetElement> open) {
+    open.forEach(contents::add);
+    Map<SetElement, Boolean> changes = contents.takeChanges();
+    open.forEach(changes::remove);
+    try {
+      return TableReconciler.applyAll(rulesets, contents, changes);
+    } finally {
+      // From now on the rules own these elements.
+      open.forEach(contents::remove);
+      var _ = contents.takeChanges();
+    }
   }
 
   void render(
@@ -52,12 +69,24 @@ final class ServiceTables {
         unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, zones, observe);
     routers.forEach(gateway -> ServiceRuleset.routed(rules, gateway));
     parts.values().forEach(part -> rules.include(part.rules()));
+    updateTracking(networks);
+    rules.include(tracking.rules());
     rulesets =
         List.of(
             Map.entry(
                 bridge,
                 unused ? new Ruleset(ServiceRuleset.BRIDGE) : ServiceRuleset.bridge(networks)),
             Map.entry(inet, rules));
+  }
+
+  private void updateTracking(List<ServiceNetwork> networks) {
+    Map<InetAddress, Set<NamedSet>> wanted = LimitRules.openSets(networks);
+    if (!wanted.equals(openSets)) {
+      openSets = wanted;
+      tracking.elements().forEach(contents::remove);
+      tracking = LimitRules.tracking(wanted);
+      tracking.elements().forEach(contents::add);
+    }
   }
 
   private void updateParts(List<ServiceNetwork> networks) {

@@ -12,12 +12,16 @@ import java.util.List;
 final class ClusteredProgram implements AutoCloseable {
   private static final Path FILES = Path.of("../testing/clusters").toAbsolutePath();
 
-  /** Busybox, with the links by which programs find their libraries in a mounted /usr. */
+  /**
+   * Busybox, with the links by which programs find their libraries in a mounted /usr, and their
+   * users.
+   */
   private static final String IMPORT_IMAGE =
       """
       mkdir -p /run/programs; cd /run/programs
       tar -xf /run/busybox.tar ./bin ./etc ./tmp
       ln -sf usr/lib usr/lib64 .
+      printf '%s\\n' root:x:0:0::/:/bin/sh postgres:x:999:999::/tmp:/bin/sh >etc/passwd
       tar -c . | docker import - programs
       """;
 
@@ -28,11 +32,22 @@ final class ClusteredProgram implements AutoCloseable {
   ClusteredProgram(String name, List<Host> hosts) {
     this.hosts = hosts;
     this.name = name;
-    directory = Path.of(System.getenv().getOrDefault("CLUSTER_PROGRAMS", ""), name);
+    directory = require(name);
+  }
+
+  /** Returns where a program is unpacked, or skips the test. */
+  static Path require(String name) {
+    Path directory = Path.of(System.getenv().getOrDefault("CLUSTER_PROGRAMS", ""), name);
     new Prerequisite("docker")
         .require(
             Files.exists(directory.resolve("complete")),
             "run testing/clusters/fetch DIR " + name + " and set CLUSTER_PROGRAMS=DIR");
+    return directory;
+  }
+
+  /** Gives the host's engine the image {@code programs}. */
+  static void importImage(Host host) {
+    host.sh(IMPORT_IMAGE);
   }
 
   /**
@@ -44,7 +59,7 @@ final class ClusteredProgram implements AutoCloseable {
     for (Host host : hosts) {
       internet.connect(host);
       host.startDocker();
-      host.sh(IMPORT_IMAGE);
+      importImage(host);
     }
     lab.startCluster();
   }
@@ -92,18 +107,20 @@ final class ClusteredProgram implements AutoCloseable {
     return host.sh("docker logs " + member(host) + " 2>&1");
   }
 
-  /** Removes all containers. Their logs go to the hosts' log directory. */
   @Override
   public void close() {
-    for (Host host : hosts) {
-      host.sh(
-          """
-          for name in $(docker ps -a --format '{{.Names}}'); do
-            docker logs $name &>>"$HOSTS_LOGS/$name.log"
-            docker rm -f $name
-          done
-          """);
-    }
+    hosts.forEach(ClusteredProgram::removeContainers);
+  }
+
+  /** Removes all containers. Their logs go to the hosts' log directory. */
+  static void removeContainers(Host host) {
+    host.sh(
+        """
+        for name in $(docker ps -a --format '{{.Names}}'); do
+          docker logs $name &>>"$HOSTS_LOGS/$name.log"
+          docker rm -f $name
+        done
+        """);
   }
 
   private String member(Host host) {

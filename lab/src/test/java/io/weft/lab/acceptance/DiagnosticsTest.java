@@ -291,6 +291,8 @@ final class DiagnosticsTest {
       untilScreen("host2 +alive +up");
       tmux("send-keys", "2");
       untilScreen("db +blue +" + db.view().ip());
+      tmux("send-keys", "5");
+      untilScreen("CONTAINER +SENT/S +RETRANS/S");
       tmux("send-keys", "4");
       untilScreen("SUBJECT");
       api.call("fireEvent", "{'name':'deploy'}");

@@ -296,6 +296,12 @@ class DockerDriverTest {
             assertThat(two.succeeds("docker exec stranger ping -c1 -W1 10.71.5.5"))
                 .as("a dropped label returns for a new policy")
                 .isTrue());
+
+    String labels = "weft endpoint inspect guarded/safe";
+    assertThat(one.sh(labels)).doesNotContain("k199");
+    one.sh("weft identity create safe --network guarded --select k199=v --host role=admin");
+    eventually(() -> assertThat(one.sh(labels)).as("and for a new identity").contains("k199"));
+    one.sh("weft identity rm safe");
   }
 
   @Test

@@ -53,9 +53,20 @@ final class ManualPage {
 
   /** Repeats each command until it prints what the page shows. */
   void run(Map<String, Host> hosts) throws Exception {
+    run(text, hosts);
+  }
+
+  /** Runs only the section whose heading starts with this number. */
+  void runStep(int number, Map<String, Host> hosts) throws Exception {
+    Matcher section = Pattern.compile("(?ms)^## " + number + "\\. .*?(?=^## |\\z)").matcher(text);
+    assertThat(section.find()).as("the page has step %d", number).isTrue();
+    run(section.group(), hosts);
+  }
+
+  private void run(String part, Map<String, Host> hosts) throws Exception {
     var commands =
         CONSOLE
-            .matcher(text)
+            .matcher(part)
             .results()
             .flatMap(block -> COMMAND.matcher(block.group(1)).results())
             .toList();

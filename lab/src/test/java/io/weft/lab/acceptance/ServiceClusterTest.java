@@ -367,6 +367,34 @@ final class ServiceClusterTest {
     assertThat(after).zipSatisfy(before, (now, old) -> assertThat(now).isIn(old, "b3"));
   }
 
+  @Test
+  void aLimitCoversTheVirtualAddressesAndThePublishedPort() throws Exception {
+    ServiceView web = rig.create("lb-limit", "--publish 9085 --health-timeout 10s");
+    String ip6 = Objects.requireNonNull(web.ip6());
+    Path host = Path.of(lab.lab().status().hosts().getFirst().netns());
+    untilRound(host, "127.0.0.1", 9085, "b1", "b2", "b3");
+    try (Socket first = connect(client, web.ip(), 80)) {
+      String full = backend(ask(first));
+      rig.weft("service update lb-limit --max-connections 1");
+      until("the limit is in force", () -> lab.sh(1, "nft list sets").contains("open-lb-limit"));
+      try (Socket second = connect(client, ip6, 80);
+          Socket third = connect(host, "127.0.0.1", 9085)) {
+        assertThat(List.of(full, backend(ask(second)), backend(ask(third))))
+            .containsExactlyInAnyOrder("b1", "b2", "b3");
+        assertThat(
+                List.of(
+                    ask(client, web.ip(), 80), ask(client, ip6, 80), ask(host, "127.0.0.1", 9085)))
+            .containsOnly("ConnectException");
+        first.shutdownOutput();
+        until("its place is free", () -> probe(client, ip6, 80).startsWith(full));
+
+        rig.weft("service update lb-limit --max-connections 0");
+        rig.untilRound(web, "b1", "b2", "b3");
+        assertThat(ask(second)).startsWith("b");
+      }
+    }
+  }
+
   /** The backends that a hundred loopback addresses reach through a published port. */
   private static List<String> backendsOfClients(Path host, int port) throws IOException {
     List<String> reached = new ArrayList<>();

@@ -51,10 +51,7 @@ final class Expressions {
   void load(List<Field> fields) {
     int register = REG;
     for (Field field : fields) {
-      numbers(
-          field.expression(),
-          IntStream.concat(IntStream.of(register), field.arguments().stream().mapToInt(i -> i))
-              .toArray());
+      load(register, field);
       if (field.bits() < field.bytes() * Byte.SIZE) {
         byte[] mask = new byte[field.bytes()];
         for (int bit = 0; bit < field.bits(); bit++) {
@@ -63,6 +60,22 @@ final class Expressions {
         bitwise(register, mask, new byte[mask.length]);
       }
       register += field.registers();
+    }
+  }
+
+  private void load(int register, Field field) {
+    List<Integer> arguments = field.arguments();
+    if (field.isOfTuple()) {
+      add(
+          field.expression(),
+          () ->
+              rule.attributeBe32(1, register)
+                  .attributeBe32(2, arguments.getFirst())
+                  .attributeU8(3, arguments.getLast()));
+    } else {
+      numbers(
+          field.expression(),
+          IntStream.concat(IntStream.of(register), arguments.stream().mapToInt(i -> i)).toArray());
     }
   }
 
@@ -119,6 +132,10 @@ final class Expressions {
 
   void lookup(NamedSet set, boolean inverted) {
     load(set.key());
+    lookupLoaded(set, inverted);
+  }
+
+  void lookupLoaded(NamedSet set, boolean inverted) {
     add(
         "lookup",
         () ->
@@ -130,6 +147,14 @@ final class Expressions {
   /** Adds or refreshes the packet's key; {@code more} may attach an expression to the element. */
   void update(NamedSet set, Runnable more) {
     load(set.key());
+    updateLoaded(set, more);
+  }
+
+  void expireLoaded(NamedSet set, int timeoutMillis) {
+    updateLoaded(set, () -> rule.attribute(6, be64(timeoutMillis)));
+  }
+
+  private void updateLoaded(NamedSet set, Runnable more) {
     add(
         "dynset",
         () -> {

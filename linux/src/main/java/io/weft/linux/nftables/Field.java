@@ -23,6 +23,8 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   private static final int NETWORK = 1;
   private static final int TRANSPORT = 2;
   private static final int UDP_HEADER_BYTES = 8;
+  private static final int ORIGINAL = 0;
+  private static final int REPLY = 1;
 
   /** The EtherType behind the first VLAN tag, if any. */
   public static final Field ETHER_TYPE = meta(1, 2, TYPE_INTEGER);
@@ -55,6 +57,8 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
 
   public static final Field CONNECTION_STATUS = word("ct", 2);
   public static final Field CONNECTION_MARK = word("ct", 3);
+  public static final Field ORIGINAL_SOURCE_PORT = tuple(11, ORIGINAL, 2, TYPE_PORT);
+  public static final Field ORIGINAL_DESTINATION_PORT = tuple(12, ORIGINAL, 2, TYPE_PORT);
 
   /**
    * A counter that advances with each packet and cycles from {@code first} to {@code first + count
@@ -72,6 +76,21 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   /** The IP destination address. The rule must check the family first. */
   public static Field destination(boolean ipv6) {
     return ipv6 ? payload(NETWORK, 24, 16, TYPE_IPV6) : payload(NETWORK, 16, 4, TYPE_IPV4);
+  }
+
+  /** The address that opened the connection. The rule must check the family first. */
+  public static Field originalSource(boolean ipv6) {
+    return ipv6 ? tuple(21, ORIGINAL, 16, TYPE_IPV6) : tuple(19, ORIGINAL, 4, TYPE_IPV4);
+  }
+
+  /** The connection's destination before NAT. The rule must check the family first. */
+  public static Field originalDestination(boolean ipv6) {
+    return ipv6 ? tuple(22, ORIGINAL, 16, TYPE_IPV6) : tuple(20, ORIGINAL, 4, TYPE_IPV4);
+  }
+
+  /** The connection's destination after NAT. The rule must check the family first. */
+  public static Field translatedDestination(boolean ipv6) {
+    return ipv6 ? tuple(21, REPLY, 16, TYPE_IPV6) : tuple(19, REPLY, 4, TYPE_IPV4);
   }
 
   /** The TTL or hop limit. The rule must check the family first. */
@@ -96,6 +115,15 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   /** How many 32-bit registers the field fills. */
   int registers() {
     return Math.ceilDiv(bytes, Integer.BYTES);
+  }
+
+  /** Whether this is part of a conntrack tuple, whose arguments are a key and a direction. */
+  boolean isOfTuple() {
+    return expression.equals("ct") && arguments.size() == 2;
+  }
+
+  private static Field tuple(int key, int direction, int bytes, int type) {
+    return new Field("ct", List.of(key, direction), bytes, type, bytes * Byte.SIZE);
   }
 
   private static Field word(String expression, Integer... arguments) {

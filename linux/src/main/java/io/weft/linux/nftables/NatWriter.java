@@ -124,6 +124,13 @@ public final class NatWriter {
     writer.end();
   }
 
+  /** Jumps to the chain in the slot that {@link #toHashedSlot} would pick. */
+  public void toChainOfHashedSlot(boolean ipv6, NamedSet chains, int first, int count) {
+    hashSource(ipv6, HASH_SEED, first, count);
+    lookup(chains, REG_VERDICT);
+    writer.end();
+  }
+
   private void hashSource(boolean ipv6, int seed, int first, int count) {
     Field source = Field.source(ipv6);
     expressions.load(List.of(source));

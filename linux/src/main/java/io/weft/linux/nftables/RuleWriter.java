@@ -159,6 +159,26 @@ public final class RuleWriter {
     return this;
   }
 
+  /**
+   * Like {@link #update(NamedSet)}, with its own timeout and any fields that have the size of the
+   * set's key.
+   */
+  public RuleWriter update(NamedSet set, List<Field> key, int timeoutMillis) {
+    sink.declare(set);
+    expressions.load(key);
+    expressions.expireLoaded(set, timeoutMillis);
+    return this;
+  }
+
+  /** Like {@link #update(NamedSet, List, int)}, but matches only a key that is in the set. */
+  public RuleWriter refresh(NamedSet set, List<Field> key, int timeoutMillis) {
+    sink.declare(set);
+    expressions.load(key);
+    expressions.lookupLoaded(set, false);
+    expressions.expireLoaded(set, timeoutMillis);
+    return this;
+  }
+
   /** Matches up to this rate for each key of a dynamic set. */
   public RuleWriter limitEach(NamedSet set, int perSecond, int burst) {
     sink.declare(set);

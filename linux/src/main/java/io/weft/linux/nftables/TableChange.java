@@ -211,8 +211,12 @@ public final class TableChange extends RuleSink implements TableEditor {
           .attributeBe32(3, SET_TIMEOUT_EVAL)
           .attribute(11, Expressions.be64(set.timeoutMillis()));
     }
+    if (set.size() > 0) {
+      int description = message.attributeBe32(12, set.gcMillis()).begin(9 | NESTED);
+      message.attributeBe32(1, set.size()).end(description);
+    }
     List<Field> value = set.value();
-    if (value != null && value.isEmpty()) {
+    if (set.isVerdictMap()) {
       message.attributeBe32(3, SET_MAP).attributeBe32(6, DATA_VERDICT);
     } else if (value != null) {
       NamedSet layout = NamedSet.of("", value.toArray(Field[]::new));

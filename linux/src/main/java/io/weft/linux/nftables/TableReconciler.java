@@ -130,7 +130,14 @@ public final class TableReconciler {
    */
   public static boolean applyAll(
       List<Map.Entry<TableReconciler, Ruleset>> tables, SetContents contents) {
-    Map<SetElement, Boolean> changes = contents.takeChanges();
+    return applyAll(tables, contents, contents.takeChanges());
+  }
+
+  /** For a caller that has taken the changes itself. */
+  public static boolean applyAll(
+      List<Map.Entry<TableReconciler, Ruleset>> tables,
+      SetContents contents,
+      Map<SetElement, Boolean> changes) {
     boolean repaired = false;
     RuntimeException failure = null;
     for (var table : tables) {
@@ -291,7 +298,10 @@ public final class TableReconciler {
     Map<String, List<SetElement>> removed = new TreeMap<>();
     changes.forEach(
         (element, present) -> {
-          if (before.sets.containsKey(element.set()) && desired.sets.containsKey(element.set())) {
+          NamedSet set = before.sets.get(element.set());
+          // A verdict map that goes is emptied first, since its elements keep their chains in use.
+          if (set != null
+              && (desired.sets.containsKey(set.name()) || (set.isVerdictMap() && !present))) {
             (present ? added : removed)
                 .computeIfAbsent(element.set(), _ -> new ArrayList<>())
                 .add(element);

@@ -15,6 +15,7 @@ import io.weft.node.resource.explain.ExplainResource;
 import io.weft.node.resource.flows.FlowResource;
 import io.weft.node.resource.hosts.ApprovalResource;
 import io.weft.node.resource.hosts.HostResource;
+import io.weft.node.resource.identities.IdentityResource;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.keys.KeyResource;
 import io.weft.node.resource.manifests.EffectResource;
@@ -93,6 +94,7 @@ public record AgentApi(
               EndpointResource.class, a -> new EndpointResource(a.calls, a.options, a.dns)),
           new Resource<>(RouteResource.class, a -> new RouteResource(a.calls)),
           new Resource<>(DnsResource.class, a -> new DnsResource(a.calls)),
+          new Resource<>(IdentityResource.class, a -> new IdentityResource(a.calls)),
           new Resource<>(PolicyResource.class, AgentApi::policies),
           new Resource<>(FlowResource.class, AgentApi::flows),
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),

@@ -218,6 +218,9 @@ final class AgentAssembly {
                 identity.id(),
                 StandbyKeeper.previous(settings.socket())));
     enforcer.verifyClaimsWith(dns::verifyClaims);
+    WorkloadIdentities workloads =
+        opened(new WorkloadIdentities(files, settings.socket(), loop::put));
+    loop.afterEachStep(workloads::observe);
     CoreClient calls = new CoreClient(loop);
     HealthMonitor health =
         new HealthMonitor(calls, tunnelHealth::statuses, tunnelHealth.text()::cause);
@@ -226,6 +229,7 @@ final class AgentAssembly {
     health.add(domains::problems);
     health.add(host::problems);
     health.add(dns::problems);
+    health.add(workloads::problems);
     health.add(admin::problems);
     health.add(audit::problems);
     runtimes.forEach(runtime -> health.add(runtime::problems));
@@ -269,6 +273,7 @@ final class AgentAssembly {
     process.onClearKernel(
         () -> {
           standby.withdraw();
+          workloads.withdraw();
           runtimes.forEach(RuntimeAdapter::withdraw);
           monitor.close();
           clear(worker, wiring, host, plane, underlay.advertised(), files);

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * registry        the registry as this host last knew it
  * raft/           the registry's log, vote and snapshot (docs/internals/registry.md); raft-N/ and raft.era
  *                 after a recovery; raft-clock, the log's time for the next process
+ * svids/          the workload identities' certificates and keys
  * backups/        automatic backups of the registry
  * damaged/        see {@link DamagedFiles}
  * discarded/      the files of former hosts, see {@link DiscardedState}
@@ -105,6 +106,7 @@ public final class HostFiles {
           "registry",
           "registry.tail",
           "raft",
+          "svids",
           "audit.log",
           AUDIT_HEAD,
           DamagedFiles.DIRECTORY,
@@ -166,6 +168,11 @@ public final class HostFiles {
 
   public Path raft() {
     return directory.resolve("raft");
+  }
+
+  /** Exists only while this host holds a workload identity's key. */
+  public Path svids() {
+    return directory.resolve("svids");
   }
 
   public Path backups() {

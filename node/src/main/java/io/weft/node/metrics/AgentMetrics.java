@@ -18,6 +18,7 @@ import io.weft.node.health.HealthMonitor;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.consensus.EngineStatus;
+import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.health.AddressUse;
 import io.weft.overlay.health.Quorum;
 import io.weft.overlay.registry.Service;
@@ -32,9 +33,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The control plane's metrics, sampled once for each scrape or export. */
 public final class AgentMetrics {
+  private static final Logger LOG = LoggerFactory.getLogger(AgentMetrics.class);
+
   /** The gauges whose series' presence is their meaning; see {@link StateGauge}. */
   private static final Set<String> STATES = Set.of("weft.warning", "weft.service.backends");
 
@@ -45,6 +50,7 @@ public final class AgentMetrics {
     private final Map<Family, Map<Tags, Number>> rows = new HashMap<>();
 
     private boolean balances;
+    private List<LocalEndpoint> endpoints = List.of();
 
     void gauge(String name, String help, Number value, String... tags) {
       rows.computeIfAbsent(new Family(name, help), _ -> new HashMap<>()).put(Tags.of(tags), value);
@@ -57,6 +63,7 @@ public final class AgentMetrics {
   private final HealthMonitor monitor;
   private final PolicyMetrics policy;
   private final CounterFamily connections;
+  private final ContainerMetrics containers;
   private final Map<Family, MultiGauge> gauges = new HashMap<>();
 
   public AgentMetrics(
@@ -66,6 +73,7 @@ public final class AgentMetrics {
     this.calls = new CoreClient(loop);
     this.monitor = monitor;
     policy = new PolicyMetrics(registry);
+    containers = new ContainerMetrics(registry);
     connections =
         new CounterFamily(
             registry,
@@ -105,6 +113,7 @@ public final class AgentMetrics {
     monitor.addresses().forEach(subnet -> addAddresses(sample, subnet));
     addHealth(sample, monitor.check());
     connections.update(sample.balances ? TrafficReader.connectionTotals() : Map.of());
+    updateContainers(sample.endpoints);
     for (Family family : sample.rows.keySet()) {
       MeterRegistry target = STATES.contains(family.name()) ? registries.page() : registry;
       gauges.computeIfAbsent(
@@ -113,6 +122,16 @@ public final class AgentMetrics {
     gauges.forEach(
         (family, gauge) -> set(family, gauge, sample.rows.getOrDefault(family, Map.of())));
     return registries.scrape();
+  }
+
+  private void updateContainers(List<LocalEndpoint> endpoints) {
+    try {
+      containers.update(ContainerStats.read(endpoints), System.nanoTime());
+    } catch (RuntimeException e) {
+      // The other metrics must still be served. Frozen counters would look like no loss.
+      LOG.warn("event=container-counters-unavailable cause=\"{}\"", e.toString());
+      containers.update(List.of(), System.nanoTime());
+    }
   }
 
   private void set(Family family, MultiGauge gauge, Map<Tags, Number> values) {
@@ -130,6 +149,7 @@ public final class AgentMetrics {
 
   private static Sample sampleCore(HostQueries core) {
     Sample sample = new Sample();
+    sample.endpoints = core.localEndpoints();
     List<MemberState> members = core.members().stream().map(Member::state).toList();
     for (MemberState state : MemberState.values()) {
       sample.gauge(
@@ -155,7 +175,7 @@ public final class AgentMetrics {
     sample.gauge(
         "weft.inputs.rejected", "Inputs rejected since the start", rejected, "state", "total");
     sample.gauge(
-        "weft.endpoints", "Endpoints on this host", core.localEndpoints().size(), "state", "local");
+        "weft.endpoints", "Endpoints on this host", sample.endpoints.size(), "state", "local");
     sample.gauge(
         "weft.registry.index",
         "Log index of the local replica",

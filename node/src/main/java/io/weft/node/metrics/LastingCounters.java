@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 final class LastingCounters {
   private static final Logger LOG = LoggerFactory.getLogger(LastingCounters.class);
   private static final Pattern NAMES =
-      Pattern.compile("weft\\.(tunnel\\.(tx|rx|drops)|policy\\.|service\\.connections).*");
+      Pattern.compile(
+          "weft\\.(tunnel\\.(tx|rx|drops)|policy\\.|container\\.|service\\.connections).*");
 
   /** For how many exports the readings of a series that has not reappeared are carried over. */
   private static final int CARRIED_EXPORTS = 100;

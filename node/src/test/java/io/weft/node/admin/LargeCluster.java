@@ -174,7 +174,8 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             null,
             null,
             null,
-            "version=canary:10,stable:90");
+            "version=canary:10,stable:90",
+            null);
     List<String> states = List.of("unhealthy", "draining", "healthy");
     List<BackendView> backends =
         IntStream.range(0, 30)

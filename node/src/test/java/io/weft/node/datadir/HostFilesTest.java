@@ -189,6 +189,7 @@ class HostFilesTest {
     files.saveLocal(LocalState.NONE.with(List.of(endpoint("ab", true))));
     files.replica().save(3, new byte[] {1});
     Files.createDirectories(files.raft().resolve("inside"));
+    Files.createFile(Files.createDirectory(files.svids()).resolve("web"));
     Files.writeString(data().resolve("notes.txt"), "mine");
     files.purge();
     assertThat(names(data())).containsExactly("notes.txt");

@@ -10,6 +10,7 @@ import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.endpoints.NetworkUseController;
 import io.weft.overlay.agent.endpoints.RangeExchange;
 import io.weft.overlay.agent.endpoints.TemporaryNetworkController;
+import io.weft.overlay.agent.extension.ExtensionSlot;
 import io.weft.overlay.agent.hosts.AdminForwarder;
 import io.weft.overlay.agent.hosts.EvictionController;
 import io.weft.overlay.agent.hosts.HostAdminController;
@@ -184,6 +185,7 @@ final class Controllers {
         plans,
         new NameController(cluster, endpoints, tunnels, plans),
         health,
-        new ServiceController(cluster, gossip, endpoints, plans, health));
+        new ServiceController(cluster, gossip, endpoints, plans, health),
+        new ExtensionSlot(new ExtensionSlot.Parts(cluster, endpoints, rpc)));
   }
 }

@@ -15,6 +15,7 @@ import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.TrafficSplit;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What written resources match, and what their author should be warned of. Every command that
- * writes a policy, a service or a DNS record reports this.
+ * writes a policy, a service, a DNS record or an identity reports this.
  */
 public final class Effects {
   /** A hint compares a label with all others, which is too slow for thousands of warnings. */
@@ -49,6 +50,7 @@ public final class Effects {
   private final Set<String> exposed = new LinkedHashSet<>();
 
   private @Nullable PolicyIndex policiesAfter;
+  private @Nullable IdentityHosts identityHosts;
   private final Set<Match> matches = new LinkedHashSet<>();
   private final List<String> warnings = new ArrayList<>();
 
@@ -70,6 +72,7 @@ public final class Effects {
         case Resource.OfPolicy(Policy policy) -> effects.policy(resource, policy);
         case Resource.OfService service -> effects.service(service);
         case Resource.OfDns(DnsRecordSet records) -> effects.dns(records);
+        case Resource.OfIdentity(WorkloadIdentity identity) -> effects.identity(resource, identity);
         case Resource.OfNetwork _, Resource.OfRoute _ -> {}
       }
     }
@@ -169,6 +172,16 @@ public final class Effects {
                   new LabelSelector(labels, List.of(group)),
                   share == 0 || backends.isEmpty() ? "" : heirs);
             });
+  }
+
+  private void identity(Resource resource, WorkloadIdentity identity) {
+    count(resource, "select", identity.selector(), identity.selector(), "");
+    if (identityHosts == null) {
+      identityHosts = new IdentityHosts(cluster);
+    }
+    identityHosts
+        .warning(identity, census(identity.network(), false).matching(identity.selector()))
+        .ifPresent(text -> warn(resource.id(), text));
   }
 
   private void dns(DnsRecordSet set) {

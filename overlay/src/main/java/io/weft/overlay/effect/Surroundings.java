@@ -3,12 +3,15 @@ package io.weft.overlay.effect;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.DnsRecordSet;
+import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -21,6 +24,8 @@ public record Surroundings(
     PolicyIndex policies,
     List<Service> services,
     Collection<DnsRecordSet> dns,
+    Map<String, WorkloadIdentity> identities,
+    List<Host> hosts,
     ClusterEndpoints endpoints,
     boolean complete) {
   public static Surroundings of(
@@ -30,6 +35,8 @@ public record Surroundings(
         registry.policyIndex(),
         registry.services(),
         registry.dnsRecords().values(),
+        registry.identities(),
+        registry.hosts(),
         endpoints,
         complete);
   }

@@ -6,9 +6,6 @@ import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyLabels;
-import io.weft.overlay.registry.Service;
-import io.weft.overlay.registry.ServiceSpec;
-import io.weft.overlay.registry.TrafficSplit;
 import io.weft.vxlan.desired.PortRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,7 +42,7 @@ public final class MetadataBudget {
       Pattern.compile(
           "(org\\.opencontainers|org\\.label-schema)\\..*|com\\.docker\\.compose\\.(?!(project|service)$).*");
 
-  /** One endpoint's budget for metadata besides the labels that policies and services select. */
+  /** One endpoint's budget for metadata besides the {@link #required} labels. */
   public record Share(int optionalBytes, LabelLimits limits) {
     int groupBytes() {
       return optionalBytes * (limits.equals(LabelLimits.LARGE) ? LARGE_GROUP_SHARES : GROUP_SHARES);
@@ -94,8 +91,8 @@ public final class MetadataBudget {
    * @param id names the endpoint if its own name is unusable
    */
   public static Metadata fit(
-      String id, Metadata full, NetworkPolicies policies, List<Service> services, Share share) {
-    SortedMap<String, String> labels = required(full.labels(), policies, services);
+      String id, Metadata full, NetworkPolicies policies, List<LabelUse> uses, Share share) {
+    SortedMap<String, String> labels = required(full.labels(), policies, uses);
     addGroups(labels, full.labels(), share);
     List<Map.Entry<String, String>> optional =
         full.labels().entrySet().stream()
@@ -132,27 +129,23 @@ public final class MetadataBudget {
             .toList());
   }
 
-  /** Trims metadata to the basic limits, where no service selects labels. */
+  /** Trims metadata to the basic limits, where only policies select labels. */
   public static Metadata fit(
       String id, Metadata full, NetworkPolicies policies, int optionalBytes) {
     return fit(id, full, policies, List.of(), new Share(optionalBytes, LabelLimits.BASIC));
   }
 
   /**
-   * The labels that must survive in every runtime: those that policies and services select, the
-   * endpoint's limits and the scope of its names.
+   * The labels that must survive in every runtime: those that policies, services and identities
+   * select, the endpoint's limits and the scope of its names.
    */
   public static SortedMap<String, String> required(
-      SortedMap<String, String> all, NetworkPolicies policies, List<Service> services) {
+      SortedMap<String, String> all, NetworkPolicies policies, List<LabelUse> uses) {
     SortedMap<String, String> labels = forPolicies(all, policies);
-    for (Service service : services) {
-      if (service.isBalanced() && service.balancing().selector().matches(all)) {
-        labels.putAll(service.balancing().selector().labels());
-        labels.compute(ServiceSpec.WEIGHT_LABEL, (key, _) -> all.get(key));
-        TrafficSplit split = service.balancing().split();
-        if (split != null) {
-          keep(labels, split.label(), all.get(split.label()));
-        }
+    for (LabelUse use : uses) {
+      if (use.selector().matches(all)) {
+        labels.putAll(use.selector().labels());
+        use.keys().forEach(key -> keep(labels, key, all.get(key)));
       }
     }
     WeftLabels.LIMITS.forEach(key -> keep(labels, key, all.get(key)));

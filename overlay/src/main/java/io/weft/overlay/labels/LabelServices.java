@@ -246,6 +246,11 @@ public final class LabelServices {
       throw new IllegalArgumentException(
           "weft.service.split needs feature level 5, so this container gets a full replica's traffic; upgrade all hosts");
     }
+    if (options.containsKey("max-connections")
+        && !registry.supports(Capability.CONNECTION_LIMITS)) {
+      throw new IllegalArgumentException(
+          "weft.service.max-connections needs feature level 6; upgrade all hosts");
+    }
     if (!options.isEmpty() && defaultSplit != null) {
       options.putIfAbsent("split", defaultSplit.toString());
     }

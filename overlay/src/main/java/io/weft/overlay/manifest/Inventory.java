@@ -12,6 +12,7 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public record Inventory(
     Map<ResourceId, DeclaredRoute> routes,
     List<DeclaredRoute> advertised,
     Collection<DnsRecordSet> dns,
+    List<WorkloadIdentity> identities,
     Map<ResourceId, String> owners,
     int featureLevel) {
   public static Inventory of(RegistryView registry, Map<NodeId, List<EndpointRecord>> endpoints) {
@@ -59,6 +61,7 @@ public record Inventory(
         registry.routes(),
         advertised,
         registry.dnsRecords().values(),
+        registry.identities().values().stream().map(i -> i.declared(registry)).toList(),
         registry.owners(),
         registry.featureLevel());
   }
@@ -88,6 +91,7 @@ public record Inventory(
         .map(Resource.OfRoute::new)
         .forEach(add);
     dns.stream().map(Resource.OfDns::new).forEach(add);
+    identities.forEach(identity -> add.accept(new Resource.OfIdentity(identity)));
     return all;
   }
 

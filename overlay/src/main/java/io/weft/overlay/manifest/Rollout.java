@@ -14,11 +14,13 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.codec.ResultCodec;
 import io.weft.overlay.registry.dns.AliasLoops;
 import io.weft.overlay.registry.dns.ChangeDns;
+import io.weft.overlay.registry.identities.IdentityCommands;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
@@ -60,6 +62,7 @@ public final class Rollout {
     SERVICE,
     ROUTE,
     DNS,
+    IDENTITY,
     REMOVE_POLICY,
     REMOVE_NETWORK
   }
@@ -176,6 +179,8 @@ public final class Rollout {
               new PolicyCommands.ApplyPolicy(policy));
       case Resource.OfDns(DnsRecordSet set) ->
           add(Phase.DNS, id, new ChangeDns(ChangeDns.Action.SET, set));
+      case Resource.OfIdentity(WorkloadIdentity identity) ->
+          add(Phase.IDENTITY, id, new IdentityCommands.PutIdentity(identity));
       // A route that was advertised by hand is new to the registry, so a batch would own it.
       case Resource.OfRoute(DeclaredRoute route) ->
           steps.add(
@@ -234,6 +239,8 @@ public final class Rollout {
           add(Phase.RELEASE, id, new ServiceCommands.RemoveService(id.name()));
       case Resource.OfDns(DnsRecordSet set) ->
           add(Phase.RELEASE, id, new ChangeDns(ChangeDns.Action.REMOVE, set.withValues(List.of())));
+      case Resource.OfIdentity _ ->
+          add(Phase.RELEASE, id, new IdentityCommands.RemoveIdentity(id.name()));
       case Resource.OfRoute _ -> add(Phase.RELEASE, id, new RouteCommands.RemoveRoute(id));
       case Resource.OfPolicy(Policy policy) ->
           add(Phase.REMOVE_POLICY, id, new PolicyCommands.RemovePolicy(policy.id()));

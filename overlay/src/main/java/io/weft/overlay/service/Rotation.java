@@ -192,10 +192,25 @@ public final class Rotation {
                 spec.split() == null
                     ? Frontend.Split.NONE
                     : new Frontend.Split(
-                        targets, turns(groups, hash), retained.stream().map(target).toList())));
+                        targets, turns(groups, hash), retained.stream().map(target).toList()),
+                limit(spec, port, addressed, target)));
       }
     }
     return frontends;
+  }
+
+  /** UDP has no limit, because nothing shows when a flow has ended. */
+  private static Frontend.Limit limit(
+      ServiceSpec spec,
+      ServicePort port,
+      List<Backend> backends,
+      Function<Backend, IpPort> target) {
+    if (spec.maxConnections() == 0 || port.protocol() != PortRange.Protocol.TCP) {
+      return Frontend.Limit.NONE;
+    }
+    Map<IpPort, String> ids = new LinkedHashMap<>();
+    backends.forEach(backend -> ids.put(target.apply(backend), backend.endpoint().id()));
+    return new Frontend.Limit(spec.maxConnections(), Collections.unmodifiableMap(ids));
   }
 
   /**

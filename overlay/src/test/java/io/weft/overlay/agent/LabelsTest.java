@@ -62,6 +62,12 @@ final class LabelsTest {
   }
 
   @Test
+  void aLabelCapsAServicesConnections() {
+    start(1, LabelGroup.SERVICE, WEB + " max-connections=50");
+    assertThat(services().getFirst().balancing().maxConnections()).isEqualTo(50);
+  }
+
+  @Test
   void aServiceFollowsItsContainersAndKeepsItsAddress() {
     EndpointRecord first = start(1, LabelGroup.SERVICE, WEB);
     Service created = services().getFirst();

@@ -15,6 +15,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
@@ -92,9 +93,21 @@ class MetadataBudgetTest {
     var service = new Service("db", "blue", IpAddress.parse("10.0.0.9"), null, spec, List.of());
     var share = new MetadataBudget.Share(0, LabelLimits.BASIC);
     assertThat(
-            MetadataBudget.fit(ID, noisy("db"), NetworkPolicies.NONE, List.of(service), share)
+            MetadataBudget.fit(
+                    ID, noisy("db"), NetworkPolicies.NONE, List.of(LabelUse.of(service)), share)
                 .labels())
         .isEqualTo(Map.of("app", "db", label, "acme"));
+  }
+
+  @Test
+  void theLabelsThatAnIdentitySelectsNeedNoBudget() {
+    Map<String, String> wanted = Map.of("app", "db", "org.opencontainers.image.vendor", "acme");
+    var selector = new LabelSelector(new TreeMap<>(wanted));
+    var identity = new WorkloadIdentity("db", "blue", selector, List.of("h1"), 60_000, null);
+    List<LabelUse> uses = LabelUse.all(List.of(), List.of(identity));
+    var share = new MetadataBudget.Share(0, LabelLimits.BASIC);
+    assertThat(MetadataBudget.fit(ID, noisy("db"), NetworkPolicies.NONE, uses, share).labels())
+        .isEqualTo(wanted);
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.EndpointRequest;
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
@@ -26,7 +27,6 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.NetworkPolicies;
-import io.weft.overlay.registry.Service;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
@@ -160,11 +160,11 @@ record Containers(CoreClient calls, DnsService dns, UnpublishedLabels unpublishe
       return order(request, ips, routed, configured);
     }
     NetworkPolicies policies = calls.policies(core -> core.policies().in(request.network().name()));
-    List<Service> services = calls.services(ServiceQueries::balancedServices);
+    List<LabelUse> uses = calls.services(ServiceQueries::labelUses);
     MetadataBudget.Share share = calls.endpoints(core -> core.lifecycle().labelBudget());
-    var fitting = own.published(configured, policies, services, share);
+    var fitting = own.published(configured, policies, uses, share);
     var required =
-        own.published(configured, policies, services, new MetadataBudget.Share(0, share.limits()));
+        own.published(configured, policies, uses, new MetadataBudget.Share(0, share.limits()));
     try {
       return order(request, ips, routed, fitting);
     } catch (ApiException e) {

@@ -1,10 +1,10 @@
 package io.weft.runtimes.cni;
 
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkPolicies;
-import io.weft.overlay.registry.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,21 +53,21 @@ record PodmanLabels(
   SortedMap<String, String> published(
       SortedMap<String, String> configured,
       NetworkPolicies policies,
-      List<Service> services,
+      List<LabelUse> uses,
       MetadataBudget.Share share) {
     Metadata full = new Metadata("podman", all, List.of(), List.of());
     SortedMap<String, String> labels =
-        new TreeMap<>(MetadataBudget.fit("", full, policies, services, share).labels());
+        new TreeMap<>(MetadataBudget.fit("", full, policies, uses, share).labels());
     configured.forEach((key, value) -> labels.putIfAbsent(key, value));
     return labels;
   }
 
   /** The key of an unpublished label that would change how Weft treats the container. */
   Optional<String> missed(
-      Map<String, String> published, NetworkPolicies policies, List<Service> services) {
+      Map<String, String> published, NetworkPolicies policies, List<LabelUse> uses) {
     boolean policiesDiffer =
         !policies.treatsAlike(published, all) || !policies.audited().treatsAlike(published, all);
-    return MetadataBudget.required(all, policiesDiffer ? policies : NetworkPolicies.NONE, services)
+    return MetadataBudget.required(all, policiesDiffer ? policies : NetworkPolicies.NONE, uses)
         .entrySet()
         .stream()
         .filter(label -> !Objects.equals(published.get(label.getKey()), label.getValue()))

@@ -5,11 +5,11 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.PolicyIndex;
-import io.weft.overlay.registry.Service;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,23 +94,22 @@ final class UnpublishedLabels {
       return;
     }
     PolicyIndex policies = calls.policies(PolicyQueries::policies);
-    List<Service> services = calls.services(ServiceQueries::balancedServices);
+    List<LabelUse> uses = calls.services(ServiceQueries::labelUses);
     calls.endpoints(EndpointQueries::localEndpoints).stream()
-        .flatMap(endpoint -> problem(endpoint, policies, services).stream())
+        .flatMap(endpoint -> problem(endpoint, policies, uses).stream())
         .findFirst()
         .ifPresent(report);
   }
 
   private Optional<Problem> problem(
-      LocalEndpoint endpoint, PolicyIndex policies, List<Service> services) {
+      LocalEndpoint endpoint, PolicyIndex policies, List<LabelUse> uses) {
     EndpointRecord record = endpoint.record();
     PodmanLabels labels = byEndpoint.get(record.id());
     if (labels == null) {
       return Optional.empty();
     }
     String network = endpoint.networkName();
-    List<Service> local =
-        services.stream().filter(service -> service.network().equals(network)).toList();
+    List<LabelUse> local = uses.stream().filter(use -> use.network().equals(network)).toList();
     if (!labels.error().isEmpty()) {
       if (local.isEmpty() && policies.in(network).ids().findAny().isEmpty()) {
         return Optional.empty();
@@ -119,7 +118,7 @@ final class UnpublishedLabels {
           Problem.warn(
               PROBLEM,
               InputText.excerpt(
-                  "cannot read the labels of container %s, so a policy or service may miss it: %s"
+                  "cannot read the labels of container %s, so a policy, service or identity may miss it: %s"
                       .formatted(record.name(), labels.error())),
               PodmanLabels.REMEDY));
     }
@@ -129,7 +128,7 @@ final class UnpublishedLabels {
             key ->
                 Problem.warn(
                     PROBLEM,
-                    "label %s of container %s is not in force, although a policy, service or limit depends on it"
+                    "label %s of container %s is not in force, although a policy, service, identity or limit depends on it"
                         .formatted(InputText.excerpt(key), record.name()),
                     labels.count()
                         ? "restart the container; it had more labels than fit when it started"

@@ -20,14 +20,14 @@ import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.operator.ContentSigner;
 
-/** Deterministic ECDSA on P-256 with SHA-256 (RFC 6979). */
-final class DeterministicSigner implements ContentSigner {
+/** Deterministic ECDSA on P-256 with SHA-256 (RFC 6979). Internal to Weft. */
+public final class DeterministicSigner implements ContentSigner {
   private static final X9ECParameters P256 = CustomNamedCurves.getByName("P-256");
 
   private final ECPrivateKeyParameters key;
   private final ByteArrayOutputStream content = new ByteArrayOutputStream();
 
-  DeterministicSigner(PrivateKey key) {
+  public DeterministicSigner(PrivateKey key) {
     if (!(key instanceof ECPrivateKey ec)) {
       throw new IllegalArgumentException("not an EC private key");
     }

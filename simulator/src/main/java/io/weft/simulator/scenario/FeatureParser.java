@@ -44,6 +44,9 @@ final class FeatureParser {
               Map.entry("withdrawRoute", List.of("network", "subnet", "hosts")),
               Map.entry("drainBackends", List.of("name", "network", "hosts")),
               Map.entry("dnsRecord", List.of("network", "name", "action", "addresses")),
+              Map.entry(
+                  "declareIdentity", List.of("name", "network", "select", "hosts", "lifetime")),
+              Map.entry("removeIdentity", List.of("name", "network")),
               Map.entry("limitBandwidth", List.of("network", "ingress", "egress")),
               Map.entry("declareRoute", List.of("network", "subnet", "hosts", "prune"))));
   static final List<String> KINDS = List.copyOf(KEYS.keySet());
@@ -107,6 +110,16 @@ final class FeatureParser {
           case "declareRoute" ->
               new FeatureWork.DeclareRoute(
                   at, network, subnet(body), hosts(body), body.value("prune", Shape.FLAG, false));
+          case "declareIdentity" ->
+              new FeatureWork.DeclareIdentity(
+                  at,
+                  name(body),
+                  network,
+                  labels(body, "select"),
+                  hosts(body),
+                  body.value(
+                      "lifetime", Shape.duration(10_000, 24 * HOUR_MILLIS), 24 * HOUR_MILLIS));
+          case "removeIdentity" -> new FeatureWork.RemoveIdentity(at, name(body), network);
           case "applyPolicy" -> policy(at, network, body);
           case "removePolicy" -> new FeatureWork.RemovePolicy(at, name(body), network);
           case "resolve" ->

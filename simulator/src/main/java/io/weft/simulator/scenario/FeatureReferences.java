@@ -32,6 +32,14 @@ public final class FeatureReferences {
                   w -> w instanceof FeatureWork.ApplyPolicy p && p.name().equals(remove.name())),
               "applyPolicy",
               remove.name());
+      case FeatureWork.DeclareIdentity identity -> identityDefect(identity);
+      case FeatureWork.RemoveIdentity remove ->
+          require(
+              siblings.anyMatch(
+                  w ->
+                      w instanceof FeatureWork.DeclareIdentity i && i.name().equals(remove.name())),
+              "declareIdentity",
+              remove.name());
       case FeatureWork.Resolve _, FeatureWork.FlushRuleset _ ->
           require(
               siblings.anyMatch(FeatureWork.ApplyPolicy.class::isInstance),
@@ -51,6 +59,15 @@ public final class FeatureReferences {
           Optional.empty();
       case FeatureWork.DnsRecord _, FeatureWork.LimitBandwidth _ -> Optional.empty();
     };
+  }
+
+  private static Optional<String> identityDefect(FeatureWork.DeclareIdentity step) {
+    try {
+      var _ = step.on(List.of());
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.ofNullable(e.getMessage());
+    }
   }
 
   private static Optional<String> requireService(String name, Stream<Work> siblings) {

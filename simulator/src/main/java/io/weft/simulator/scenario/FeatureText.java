@@ -48,6 +48,11 @@ final class FeatureText {
               + select(w.select())
               + rules("allow", "from", w.ingress())
               + rules("egress", "to", w.egress());
+      case FeatureWork.DeclareIdentity w ->
+          name(w.name())
+              + select(w.select())
+              + ", hosts: %s, lifetime: %s".formatted(w.hosts(), Shape.millis(w.lifetimeMillis()));
+      case FeatureWork.RemoveIdentity w -> name(w.name());
       case FeatureWork.RemovePolicy w -> name(w.name());
       case FeatureWork.Resolve w ->
           name(w.name())

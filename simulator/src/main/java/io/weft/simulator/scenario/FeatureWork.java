@@ -1,10 +1,15 @@
 package io.weft.simulator.scenario;
 
+import io.weft.overlay.registry.LabelSelector;
+import io.weft.overlay.registry.WorkloadIdentity;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** A workload step for the services, policies, DNS records, limits or routes of one network. */
+/**
+ * A workload step for the services, policies, DNS records, limits, routes or identities of one
+ * network.
+ */
 public sealed interface FeatureWork extends Work
     permits Work.CreateService,
         FeatureWork.RemoveService,
@@ -14,6 +19,8 @@ public sealed interface FeatureWork extends Work
         FeatureWork.DnsRecord,
         FeatureWork.LimitBandwidth,
         FeatureWork.DeclareRoute,
+        FeatureWork.DeclareIdentity,
+        FeatureWork.RemoveIdentity,
         FeatureWork.ApplyPolicy,
         FeatureWork.RemovePolicy,
         FeatureWork.Resolve,
@@ -63,6 +70,25 @@ public sealed interface FeatureWork extends Work
   record DeclareRoute(
       long atMillis, String network, String subnet, List<Integer> hosts, boolean prune)
       implements FeatureWork {}
+
+  /** Creates or replaces a workload identity for the selected endpoints on these hosts. */
+  record DeclareIdentity(
+      long atMillis,
+      String name,
+      String network,
+      SortedMap<String, String> select,
+      List<Integer> hosts,
+      long lifetimeMillis)
+      implements FeatureWork {
+    /** The identity, given the names of its hosts. */
+    public WorkloadIdentity on(List<String> hostNames) {
+      return new WorkloadIdentity(
+          name, network, new LabelSelector(select), hostNames, lifetimeMillis, null);
+    }
+  }
+
+  /** Removes a workload identity. */
+  record RemoveIdentity(long atMillis, String name, String network) implements FeatureWork {}
 
   /** Creates or replaces a policy. It isolates the directions whose rules are not null. */
   record ApplyPolicy(

@@ -57,6 +57,9 @@ public final class Invariants {
               "A name resolves to its endpoint, and never stays on another owner's address."),
           new Invariant(
               "INV-RTE-1", "A subnet with a reachable, live advertiser is routed in time."),
+          new Invariant(
+              "INV-ID-1",
+              "An endpoint gets exactly the identities that select it and name its host."),
           new Invariant("INV-LOAD-1", "After a fault, CPU use returns to its idle level in time."));
 
   /** The IDs of the invariants that the simulator checks. */

@@ -68,6 +68,8 @@ public final class Marks {
           "started-offline",
           "started-on-full-disk",
           "suspicion-refuted",
+          "svid-refused",
+          "svid-renewed",
           "traffic-healed",
           "tunnel-idle",
           "tunnel-rekeyed",

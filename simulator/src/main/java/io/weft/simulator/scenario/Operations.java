@@ -60,7 +60,8 @@ final class Operations {
             this::fillNetwork,
             this::limitDomains,
             this::removeHost,
-            this::rotateKeys);
+            this::rotateKeys,
+            this::issueIdentities);
     // Consecutive seeds take the operations in turn, so that a short sweep has them all.
     operations.get(Math.floorMod(seed, operations.size())).run();
     workload.add(new Work.CreateNetwork(3 * SECOND, NETWORK, subnet));
@@ -174,6 +175,27 @@ final class Operations {
     workload.add(new Work.RotateTunnelKeys(at, true));
     workload.add(new Work.RotateGossipKey(at));
     faults.add(new FaultSpec.Leave(at + draw.logarithmic(100, 5 * SECOND), target));
+  }
+
+  /**
+   * Two identities outlive several certificates, a restart and a partition. The network is small,
+   * so the churn reuses addresses. A rogue worker runs matching endpoints, but is not named.
+   */
+  private void issueIdentities() {
+    subnet = "10.32.0.0/26";
+    hosts.add(ScenarioHost.plain(numbers.size() + 1).as(new WorkerSpec(List.of(), true, 0)));
+    for (String app : List.of("web", "db")) {
+      SortedMap<String, String> labels = new TreeMap<>(Map.of("app", app));
+      workload.add(new Work.Attach(6 * SECOND, NETWORK, 1, List.of(), labels, false));
+      for (long time : List.of(10 * SECOND, later())) {
+        List<Integer> named = draw.some(numbers, draw.whole(1, numbers.size()));
+        long lifetime = draw.whole(10, 40) * SECOND;
+        workload.add(new FeatureWork.DeclareIdentity(time, app, NETWORK, labels, named, lifetime));
+      }
+    }
+    workload.add(new FeatureWork.RemoveIdentity(at + 30 * SECOND, "web", NETWORK));
+    faults.add(new FaultSpec.Crash(at, draw.whole(1, 8) * SECOND, target, false, false));
+    faults.add(new FaultSpec.Isolate(later(), 8 * SECOND, draw.some(numbers, 1)));
   }
 
   private long later() {

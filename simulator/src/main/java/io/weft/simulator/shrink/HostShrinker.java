@@ -70,6 +70,17 @@ final class HostShrinker {
                   hosts ->
                       new FeatureWork.DeclareRoute(
                           w.atMillis(), w.network(), w.subnet(), hosts, w.prune()));
+      case FeatureWork.DeclareIdentity w ->
+          some(w.hosts(), kept)
+              .map(
+                  hosts ->
+                      new FeatureWork.DeclareIdentity(
+                          w.atMillis(),
+                          w.name(),
+                          w.network(),
+                          w.select(),
+                          hosts,
+                          w.lifetimeMillis()));
       case Work.RemoveHost w when !kept.contains(w.host()) -> Optional.empty();
       case Work.SetVoters w when !kept.containsAll(w.hosts()) -> Optional.empty();
       default -> Optional.of(work);

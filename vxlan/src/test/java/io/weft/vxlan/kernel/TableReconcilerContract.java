@@ -88,6 +88,15 @@ abstract class TableReconcilerContract {
     assertThat(kernel.nftables().list(TABLE)).isEmpty();
   }
 
+  @Test
+  void aVerdictMapGoesTogetherWithItsChains() {
+    Ruleset rules = new Ruleset(TABLE);
+    rules.chain("in", TableChange.INPUT, -5);
+    List.copyOf(contents.of("ports")).forEach(contents::remove);
+    reconciler.apply(rules, contents, contents.takeChanges());
+    assertThat(kernel.nftables().list(TABLE)).contains(rules.listing());
+  }
+
   void restart() {
     reconciler = new TableReconciler(kernel.nftables(), TABLE);
   }

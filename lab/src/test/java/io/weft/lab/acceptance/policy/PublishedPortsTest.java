@@ -45,6 +45,7 @@ import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -86,6 +87,7 @@ class PublishedPortsTest {
   private final NetworkNamespace lan = rig.newNamespace();
   private final Path client = Path.of(PolicyRig.path(lan));
   private final List<Host> hosts = new ArrayList<>();
+  private int maxConnections;
 
   @BeforeEach
   void connect(@TempDir Path state) {
@@ -137,6 +139,54 @@ class PublishedPortsTest {
 
     publish(false);
     assertThat(backend.sh("nft list tables; ip rule; ip -6 rule")).doesNotContain("weft", "7940");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eachHostRefusesBeyondItsOwnLimit(boolean preserve) throws Exception {
+    maxConnections = 1;
+    publish(preserve, new HostPort(null, PORT));
+    Path own = hosts.getFirst().netns();
+    try (var _ = rig.one.namespace.call(() -> new ServerSocket(PORT));
+        Socket other = ServiceRig.connect(client, "2001:db8::2", PORT)) {
+      assertThat(ask(other)).startsWith("web");
+      for (Path from : List.of(client, own)) {
+        for (String ip : List.of("192.0.2.1", "2001:db8::1")) {
+          try (Socket held = connectWhenFree(from, ip)) {
+            assertThat(ask(held)).startsWith("web");
+            assertThat(
+                    List.of(
+                        ask(client, "192.0.2.1", PORT),
+                        ask(client, "2001:db8::1", PORT),
+                        ask(client, "192.0.2.2", PORT),
+                        ask(own, "127.0.0.1", PORT),
+                        ask(own, "2001:db8::1", PORT)))
+                .containsOnly("ConnectException");
+          }
+        }
+      }
+    }
+  }
+
+  private static Socket connectWhenFree(Path from, String ip) throws Exception {
+    for (int attempt = 0; attempt < 1_000; attempt++) {
+      try {
+        return ServiceRig.connect(from, ip, PORT);
+      } catch (ConnectException _) {
+        Thread.sleep(20);
+      }
+    }
+    throw new AssertionError("the last connection never freed its place");
+  }
+
+  @Test
+  void aFullBackendResetsTheProxysClients() throws IOException {
+    maxConnections = 1;
+    proxy("::/0");
+    try (Socket held = ServiceRig.connect(client, "2001:db8::1", PORT)) {
+      assertThat(ask(held)).startsWith("web");
+      assertThat(ask(client, "2001:db8::1", PORT)).isEqualTo("SocketException");
+    }
   }
 
   @Test
@@ -396,9 +446,18 @@ class PublishedPortsTest {
                         List.of(new IpPort(backend.ip(false), TestBackend.PORT)),
                         Frontend.CatchUp.NONE,
                         false,
-                        Frontend.Split.NONE))
+                        Frontend.Split.NONE,
+                        limit(target, false)))
             .toList();
     hosts.forEach(host -> host.node.namespace.run(() -> host.apply(frontends, false)));
+  }
+
+  private Frontend.Limit limit(PortRange target, boolean ipv6) {
+    return maxConnections == 0 || target.protocol() != Protocol.TCP
+        ? Frontend.Limit.NONE
+        : new Frontend.Limit(
+            maxConnections,
+            Map.of(new IpPort(backend.ip(ipv6), TestBackend.PORT), backend.record().id()));
   }
 
   private void assertPreserved() throws IOException {
@@ -433,7 +492,8 @@ class PublishedPortsTest {
                 List.of(new IpPort(backend.ip(ipv6), TestBackend.PORT)),
                 Frontend.CatchUp.NONE,
                 false,
-                Frontend.Split.NONE));
+                Frontend.Split.NONE,
+                limit(target, ipv6)));
       }
     }
     for (Host host : hosts) {

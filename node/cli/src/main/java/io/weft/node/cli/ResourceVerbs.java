@@ -35,6 +35,7 @@ final class ResourceVerbs {
       case "service" -> addInspect(command, ResourceType.SERVICE);
       case "route" -> addInspect(command, ResourceType.ROUTE);
       case "dns" -> addInspect(command, ResourceType.RECORD);
+      case "identity" -> addInspect(command, ResourceType.IDENTITY);
       case "token" -> addInspect(command, ResourceType.TOKEN);
       case "keys" ->
           addVerb(command, "ls", new KeysCommand(), "List the keys.", "").aliases("inspect");

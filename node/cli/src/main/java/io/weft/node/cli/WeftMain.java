@@ -11,6 +11,7 @@ import io.weft.node.cli.diagnostics.TunnelsCommand;
 import io.weft.node.cli.diagnostics.VerifyCommand;
 import io.weft.node.cli.host.LeaveCommand;
 import io.weft.node.cli.host.TokenCommand;
+import io.weft.node.cli.identities.IdentityCommand;
 import io.weft.node.cli.keys.CaCommand;
 import io.weft.node.cli.keys.KeysCommand;
 import io.weft.node.cli.manifests.ApplyCommand;
@@ -190,6 +191,7 @@ public final class WeftMain extends CommandGroup {
         new NetworkCommand(),
         new ServiceCommand(),
         new PolicyCommand(),
+        new IdentityCommand(),
         new FlowsCommand(),
         new IpamCommand(),
         new AttachCommand(),

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.ContainerStatsList;
 import io.weft.node.api.internal.Wire.EndpointView;
 import io.weft.node.api.internal.Wire.EndpointsView;
 import io.weft.node.api.view.AttachRequest;
@@ -16,6 +17,7 @@ import io.weft.node.dataplane.VethWirer;
 import io.weft.node.dns.DnsService;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
+import io.weft.node.metrics.ContainerStats;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.query.EndpointQueries;
@@ -60,6 +62,15 @@ public final class EndpointResource {
     FreshnessView freshness = calls.freshness(true);
     return new EndpointsView(
         calls.endpoints(EndpointViews::endpoints), freshness.stale(), freshness.ageSeconds());
+  }
+
+  @Route(
+      value = "GET /v1/container-stats",
+      summary = "List the TCP and drop counters of this host's containers",
+      description = "One entry for each network namespace that has an endpoint, except the host's.")
+  public ContainerStatsList listContainerStats() {
+    return new ContainerStatsList(
+        ContainerStats.read(calls.endpoints(EndpointQueries::localEndpoints)));
   }
 
   @Route(

@@ -119,18 +119,20 @@ final class PathWalk {
                   "unknown name or address '" + name + "'",
                   "see 'weft endpoints', 'weft service ls' and 'weft members'; a container must be running on a Weft network"
                       + Nearest.hint(name, topology.names()));
-          case 1 -> step.met(listed + limits(found.getFirst()));
+          case 1 -> step.met(listed + details(found.getFirst()));
           default ->
               step.failed(found.size() + " matches, including " + listed, "use an address or ID");
         });
   }
 
-  private String limits(Target target) {
+  private String details(Target target) {
     var network = topology.networks().stream().filter(n -> n.id().equals(target.networkId()));
     return target.endpoint() == null
         ? ""
-        : WeftLabels.describeLimits(target.endpoint(), network.findFirst()).stream()
-            .map(limit -> ", " + limit)
+        : Stream.concat(
+                WeftLabels.describeLimits(target.endpoint(), network.findFirst()).stream(),
+                topology.describeIdentities(target).stream())
+            .map(detail -> ", " + detail)
             .collect(Collectors.joining());
   }
 

@@ -5,14 +5,17 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +31,10 @@ record Topology(
     List<Network> networks,
     List<Lease> leases,
     List<Service> services,
-    PolicyIndex policies) {
+    PolicyIndex policies,
+    String cluster,
+    List<Host> hosts,
+    Collection<WorkloadIdentity> identities) {
   private static final int MIN_ID_PREFIX = 4;
   private static final int DOCKER_SHORT_ID = 12;
 
@@ -48,7 +54,10 @@ record Topology(
         List.copyOf(registry.networks()),
         List.copyOf(registry.leases()),
         registry.services(),
-        core.policies());
+        core.policies(),
+        registry.cluster(),
+        registry.hosts(),
+        registry.identities().values());
   }
 
   /**
@@ -168,6 +177,25 @@ record Topology(
         .findFirst()
         .orElseThrow()
         .id();
+  }
+
+  /** Describes each workload identity that selects the target. */
+  List<String> describeIdentities(Target target) {
+    EndpointRecord endpoint = target.endpoint();
+    String network = networkName(target);
+    Host host =
+        hosts.stream().filter(h -> h.id().equals(target.host().id())).findFirst().orElse(null);
+    List<String> texts = new ArrayList<>();
+    for (WorkloadIdentity identity : identities) {
+      if (endpoint != null && identity.selects(network, endpoint.labels())) {
+        texts.add(
+            host != null && identity.permits(host)
+                ? "identity " + identity.spiffeId(cluster)
+                : "not identity %s, which does not name host %s"
+                    .formatted(identity.name(), target.host().name()));
+      }
+    }
+    return texts;
   }
 
   List<String> names() {

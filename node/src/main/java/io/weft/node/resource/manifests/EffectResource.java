@@ -13,6 +13,7 @@ import io.weft.overlay.format.Resource;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.WorkloadIdentity;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ public record EffectResource(CoreClient calls) {
 
   @Route(
       value = "POST /v1/effects",
-      summary = "Count the endpoints that policies, services and DNS records match",
+      summary = "Count the endpoints that policies, services, DNS records and identities match",
       description =
           "Changes nothing. Waits up to 3 s if a selector may match labels that are not published yet.")
   public EffectsView reportEffects(EffectsRequest request) {
@@ -58,11 +59,16 @@ public record EffectResource(CoreClient calls) {
   private Map<String, Resource> stored() {
     PolicyIndex policies = calls.registry(RegistryView::policyIndex);
     Surroundings cluster = calls.read(EffectResource::surroundings);
+    List<WorkloadIdentity> identities =
+        calls.registry(
+            registry ->
+                registry.identities().values().stream().map(i -> i.declared(registry)).toList());
     Map<String, Resource> byId = new HashMap<>();
     Stream.<Stream<Resource>>of(
             policies.all().map(Resource.OfPolicy::new),
             cluster.services().stream().map(Resource.OfService::of),
-            cluster.dns().stream().map(Resource.OfDns::new))
+            cluster.dns().stream().map(Resource.OfDns::new),
+            identities.stream().map(Resource.OfIdentity::new))
         .flatMap(resources -> resources)
         .forEach(resource -> byId.put(resource.id().toString(), resource));
     return byId;

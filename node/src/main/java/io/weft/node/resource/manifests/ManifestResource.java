@@ -54,7 +54,7 @@ public final class ManifestResource {
 
   @Route(
       value = "GET /v1/manifests",
-      summary = "Export networks, services, policies, routes and DNS records",
+      summary = "Export networks, services, policies, routes, DNS records and identities",
       description = "As one YAML manifest, confirmed by a quorum.")
   public ManifestFile exportManifest() {
     List<Resource> resources = inventory().exported();

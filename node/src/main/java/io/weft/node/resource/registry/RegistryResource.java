@@ -2,6 +2,7 @@ package io.weft.node.resource.registry;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.internal.IdentityView;
 import io.weft.node.api.internal.Wire.RegistryChangeView;
 import io.weft.node.api.internal.Wire.RegistryChangesView;
 import io.weft.node.api.internal.Wire.RegistryEntryView;
@@ -12,6 +13,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
 import io.weft.node.input.PolicyViews;
+import io.weft.node.resource.identities.IdentityViews;
 import io.weft.node.resource.ipam.IpamResource;
 import io.weft.node.resource.networks.DnsResource;
 import io.weft.node.resource.networks.NetworkResource;
@@ -140,16 +142,30 @@ public final class RegistryResource {
       case RegistryChange.LeaseGone c -> new RegistryChangeView("lease", id, null, null, null);
       case RegistryChange.PolicyIs c ->
           new RegistryChangeView(
-              "policy", id, null, null, null, PolicyViews.view(c.policy()), null, null);
+              "policy", id, null, null, null, PolicyViews.view(c.policy()), null, null, null);
       case RegistryChange.ServiceIs c ->
           new RegistryChangeView(
-              "service", id, null, null, null, null, ServiceViews.definition(c.service()), null);
+              "service",
+              id,
+              null,
+              null,
+              null,
+              null,
+              ServiceViews.definition(c.service()),
+              null,
+              null);
       case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
       case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
       case RegistryChange.DnsIs c ->
           new RegistryChangeView(
-              "dns", id, null, null, null, null, null, DnsResource.view(c.records()));
+              "dns", id, null, null, null, null, null, DnsResource.view(c.records()), null);
       case RegistryChange.DnsGone c -> new RegistryChangeView("dns", id, null, null, null);
+      case RegistryChange.IdentityIs c -> {
+        IdentityView identity = IdentityViews.view(core.registry(), c.identity());
+        yield new RegistryChangeView("identity", id, null, null, null, null, null, null, identity);
+      }
+      case RegistryChange.IdentityGone c ->
+          new RegistryChangeView("identity", id, null, null, null);
       case RegistryChange.HostGone c -> new RegistryChangeView("host", id, null, null, null);
       case RegistryChange.HostIs c ->
           new RegistryChangeView(

@@ -140,7 +140,8 @@ public final class ServiceViews {
         health.maxFails(),
         health.ejectMillis(),
         spec.preserveClient() ? true : null,
-        Objects.toString(spec.split(), null));
+        Objects.toString(spec.split(), null),
+        spec.maxConnections() == 0 ? null : spec.maxConnections());
   }
 
   static ServiceSpec spec(BalancerView view) {

@@ -7,18 +7,25 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.internal.ManifestFile;
 import io.weft.overlay.effect.Effects;
+import io.weft.overlay.effect.Match;
 import io.weft.overlay.effect.Surroundings;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.overlay.registry.PolicyIndex;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** From a manifest's text to the counts and warnings of its write. */
 final class EffectsTest {
   private ClusterEndpoints endpoints = ClusterEndpoints.NONE;
+  private final List<Host> hosts = new ArrayList<>();
+  private Map<String, WorkloadIdentity> stored = Map.of();
   private int created;
 
   @BeforeEach
@@ -135,6 +144,33 @@ final class EffectsTest {
     assertThat(effects(policy, true).warnings().toString()).contains("isolates nothing");
   }
 
+  @Test
+  void anIdentityWarnsOfEndpointsOnHostsThatItDoesNotName() {
+    String file = "identities: [{name: web, network: blue, select: {app: web}, hosts: [%s]}]";
+    assertThat(effects(file.formatted("h2, h3")).matches())
+        .map(Match::endpoints)
+        .containsExactly(2);
+    for (String all : List.of("h2, h3", "role=admin", "h2, '" + hosts.get(2).id().hex() + "'")) {
+      assertThat(effects(file.formatted(all)).warnings()).as(all).isEmpty();
+    }
+    assertThat(effects(file.formatted("h1")).warnings().toString())
+        .contains("identity web: web-1 on h2 and 1 more get no certificate");
+
+    hosts.set(2, hosts.get(2).withGrant(Grant.WORKER));
+    String third = "identity web: web-2 on h3 gets no certificate";
+    assertThat(effects(file.formatted("role=admin")).warnings().toString()).contains(third);
+
+    var pins = new TreeMap<>(Map.of("h3", hosts.getFirst().id()));
+    var selector = new LabelSelector(new TreeMap<>(Map.of("app", "web")));
+    stored =
+        Map.of(
+            "web",
+            new WorkloadIdentity("web", "blue", selector, List.of("h3"), 60_000, null, pins));
+    assertThat(effects(file.formatted("h2, h3")).warnings().toString())
+        .as("the name is pinned to another host")
+        .contains(third);
+  }
+
   /** Starts a container on a host of its own, which publishes the labels that fit. */
   private EndpointRecord run(String network, String name, String... labels) {
     TreeMap<String, String> all = new TreeMap<>();
@@ -155,6 +191,7 @@ final class EffectsTest {
                 .labels(),
             1);
     endpoints = endpoints.with(new NodeId(id + id), List.of(endpoint));
+    hosts.add(new Host(new NodeId(id + id), "h" + created, HostState.ACTIVE, 0));
     return endpoint;
   }
 
@@ -170,6 +207,8 @@ final class EffectsTest {
             PolicyIndex.EMPTY,
             List.of(),
             List.of(),
+            stored,
+            hosts,
             endpoints,
             true),
         spread);

@@ -48,6 +48,7 @@ final class ManifestGenerator {
       service.preserve-client yes
       service.algorithm source-hash|least-connections
       service.split "version=1.10:90,1.9:10"|"v=no:1,010:2"
+      service.max-connections 100|010
       service.health none|"http:81/a,b"
       service.health-interval 1m30s|7s
       service.health-timeout 300ms|700ms
@@ -76,6 +77,12 @@ final class ManifestGenerator {
       dns.name db@|"*.apps@.example"
       dns.type A|TXT|FORWARD
       dns.values 192.0.2.1|[192.0.2.2, 192.0.2.3]
+      identity.name i@|j@
+      identity.network n1|n2
+      identity.select {app: db}|{v: 1.10, on: no}
+      identity.hosts h1|[role=admin]|[abababababab, h1]
+      identity.lifetime 1m30s|7d
+      identity.files 0|"10:20"
       """;
 
   /** A mapping of one of the schema's definitions. A value is YAML text or a list of items. */

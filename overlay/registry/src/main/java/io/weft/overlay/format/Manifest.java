@@ -17,6 +17,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.policies.PolicyAdmission;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
  */
 public final class Manifest {
   private static final List<String> SECTIONS =
-      List.of("networks", "services", "policies", "routes", "dns");
+      List.of("networks", "services", "policies", "routes", "dns", "identities");
   private static final String[] NETWORK_KEYS =
       Stream.concat(
               Stream.of(
@@ -133,6 +134,7 @@ public final class Manifest {
             case "policies" -> Manifest::policies;
             case "routes" -> node -> List.of(route(node));
             case "dns" -> node -> List.of(dns(node));
+            case "identities" -> node -> List.of(identity(node));
             default ->
                 throw new InputException(
                     section.line(),
@@ -249,7 +251,7 @@ public final class Manifest {
             balanced ? spec(fields) : null));
   }
 
-  private static ServiceSpec spec(Fields fields) {
+  private static LabelSelector selector(Fields fields) {
     YamlNode select = fields.require("select");
     SortedMap<String, String> labels = new TreeMap<>();
     for (YamlNode.Entry label : new Fields(select, "'select'").entries()) {
@@ -262,8 +264,12 @@ public final class Manifest {
     if (labels.isEmpty()) {
       throw new InputException(select.line(), "'select' needs a label, as in {app: web}");
     }
+    return new LabelSelector(labels);
+  }
+
+  private static ServiceSpec spec(Fields fields) {
+    LabelSelector selector = selector(fields);
     var _ = fields.require("ports");
-    LabelSelector selector = new LabelSelector(labels);
     Map<String, String> options = new HashMap<>();
     ServiceSpec spec = null;
     // One key at a time, so that an error names the line of its cause.
@@ -312,6 +318,22 @@ public final class Manifest {
             fields.require("values") instanceof YamlNode.Scalar one
                 ? List.of(Fields.located(one, value))
                 : fields.list("values", value)));
+  }
+
+  private static Resource identity(YamlNode node) {
+    Fields fields =
+        new Fields(node, "an identity", "name", "network", "select", "hosts", "lifetime", "files");
+    return new Resource.OfIdentity(
+        new WorkloadIdentity(
+            Fields.text(fields.require("name")),
+            Fields.text(fields.require("network")),
+            selector(fields),
+            fields.require("hosts") instanceof YamlNode.Scalar one
+                ? List.of(Fields.text(one))
+                : fields.list("hosts", Fields::text),
+            value(fields, "lifetime", WorkloadIdentity::parseLifetime)
+                .orElse(WorkloadIdentity.DEFAULT_LIFETIME_MILLIS),
+            value(fields, "files", WorkloadIdentity.FileOwner::parse).orElse(null)));
   }
 
   private static Optional<Boolean> flag(Fields fields, String key) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.format;
 
+import io.weft.overlay.input.Durations;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.NetworkKind;
@@ -8,6 +9,7 @@ import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import java.util.List;
@@ -25,13 +27,14 @@ public final class ManifestWriter {
     StringBuilder file = new StringBuilder();
     for (ResourceId.Kind kind : ResourceId.Kind.values()) {
       List<Resource> section = resources.stream().filter(r -> r.id().kind() == kind).toList();
-      if (kind == ResourceId.Kind.DNS && section.isEmpty()) {
+      if ((kind == ResourceId.Kind.DNS || kind == ResourceId.Kind.IDENTITY) && section.isEmpty()) {
         continue; // older releases refuse the key
       }
       String key =
           switch (kind) {
             case POLICY -> "policies";
             case DNS -> "dns";
+            case IDENTITY -> "identities";
             case NETWORK, SERVICE, ROUTE -> kind.text() + "s";
           };
       file.append(key).append(section.isEmpty() ? ": []\n" : ":\n");
@@ -50,6 +53,7 @@ public final class ManifestWriter {
       case Resource.OfService service -> writer.service(service.settings());
       case Resource.OfPolicy policy -> writer.text.append(PolicyWriter.write(policy.policy()));
       case Resource.OfRoute route -> writer.route(route.route());
+      case Resource.OfIdentity identity -> writer.identity(identity.identity());
       case Resource.OfDns dns -> writer.dns(dns.records());
     }
     return writer.text.toString();
@@ -101,6 +105,7 @@ public final class ManifestWriter {
                       switch (key) {
                         case "ports", "publish" -> ServiceOptions.items(value);
                         case "preserve-client" -> spec.preserveClient();
+                        case "max-connections" -> spec.maxConnections();
                         case "max-fails" -> spec.health().maxFails();
                         default -> value;
                       }));
@@ -120,6 +125,18 @@ public final class ManifestWriter {
     put("name", set.name());
     put("type", set.type());
     put("values", set.values());
+  }
+
+  private void identity(WorkloadIdentity identity) {
+    put("name", identity.name());
+    put("network", identity.network());
+    put("select", identity.selector().labels());
+    put("hosts", identity.hosts());
+    put(
+        "lifetime",
+        Durations.format(identity.lifetimeMillis()),
+        Durations.format(WorkloadIdentity.DEFAULT_LIFETIME_MILLIS));
+    put("files", identity.files());
   }
 
   private void put(String key, @Nullable Object value, Object... defaults) {

@@ -8,6 +8,7 @@ import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 
@@ -95,6 +96,19 @@ public sealed interface Resource {
     @Override
     public String network() {
       return records.network();
+    }
+  }
+
+  /** A workload identity, without pins. */
+  record OfIdentity(WorkloadIdentity identity) implements Resource {
+    @Override
+    public ResourceId id() {
+      return identity.id();
+    }
+
+    @Override
+    public String network() {
+      return identity.network();
     }
   }
 

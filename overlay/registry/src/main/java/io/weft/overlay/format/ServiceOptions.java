@@ -30,6 +30,7 @@ public final class ServiceOptions {
           "preserve-client",
           "algorithm",
           "split",
+          "max-connections",
           "health",
           "health-interval",
           "health-timeout",
@@ -55,20 +56,14 @@ public final class ServiceOptions {
             Probe.parse(options.getOrDefault("health", defaultProbe(ports)), ports),
             millis(options, "health-interval", DEFAULTS.intervalMillis()),
             millis(options, "health-timeout", DEFAULTS.timeoutMillis()),
-            value(
-                    options,
-                    "max-fails",
-                    text ->
-                        Literals.integer(text)
-                            .map(n -> Math.clamp(n, Integer.MIN_VALUE, Integer.MAX_VALUE)),
-                    "a whole number")
-                .orElse(DEFAULTS.maxFails()),
+            integer(options, "max-fails", DEFAULTS.maxFails()),
             millis(options, "eject-time", DEFAULTS.ejectMillis())),
         value(options, "preserve-client", Literals::bool, "true or false").orElse(false),
         Optional.ofNullable(options.get("split"))
             .filter(text -> !text.isEmpty())
             .map(TrafficSplit::parse)
-            .orElse(null));
+            .orElse(null),
+        integer(options, "max-connections", 0));
   }
 
   /** The settings that differ from their defaults. */
@@ -86,6 +81,7 @@ public final class ServiceOptions {
     put(options, "preserve-client", spec.preserveClient(), false);
     put(options, "algorithm", spec.algorithm().label(), DEFAULT_ALGORITHM);
     put(options, "split", Objects.toString(spec.split(), ""), "");
+    put(options, "max-connections", spec.maxConnections(), 0);
     put(options, "health", probeText(spec), defaultProbe(spec.ports()));
     put(
         options,
@@ -143,6 +139,12 @@ public final class ServiceOptions {
     if (!value.equals(byDefault)) {
       options.put(key, value.toString());
     }
+  }
+
+  private static int integer(Map<String, String> options, String key, int byDefault) {
+    return value(options, key, Literals::integer, "a whole number")
+        .map(n -> Math.clamp(n, Integer.MIN_VALUE, Integer.MAX_VALUE))
+        .orElse(byDefault);
   }
 
   private static long millis(Map<String, String> options, String key, long byDefault) {

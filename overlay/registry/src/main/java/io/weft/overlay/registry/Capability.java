@@ -65,6 +65,8 @@ public enum Capability {
   ADDRESS_RANGES(6, "an IP range or auxiliary address"),
   RESTRICTED_DNS(6, "'restrictDns' in a policy"),
   PUBLISHED_FILTER(6, "'filterPublished' in a policy"),
+  WORKLOAD_IDENTITIES(6, "a workload identity"),
+  CONNECTION_LIMITS(6, "a connection limit"),
   HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'");
 
   private final int level;

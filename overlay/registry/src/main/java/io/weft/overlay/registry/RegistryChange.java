@@ -97,6 +97,16 @@ public sealed interface RegistryChange {
 
   record DnsGone(String key) implements RegistryChange {}
 
+  /** A workload identity was declared or replaced. */
+  record IdentityIs(WorkloadIdentity identity) implements RegistryChange {
+    @Override
+    public String key() {
+      return identity.name();
+    }
+  }
+
+  record IdentityGone(String key) implements RegistryChange {}
+
   /** The whole state, as changes to an empty registry. */
   static List<RegistryChange> all(RegistryView view) {
     List<RegistryChange> all = new ArrayList<>();
@@ -106,6 +116,9 @@ public sealed interface RegistryChange {
     view.policyIndex().byId().forEach((id, policy) -> all.add(new PolicyIs(id, policy)));
     view.services().forEach(service -> all.add(new ServiceIs(service)));
     view.dnsRecords().values().forEach(set -> all.add(new DnsIs(set)));
+    for (WorkloadIdentity identity : view.identities().values()) {
+      all.add(new IdentityIs(identity));
+    }
     return all;
   }
 }

@@ -76,6 +76,8 @@ public final class RegistryLimits {
   /** Drained or reweighted backends of one service. */
   public static final int MAX_BACKEND_SETTINGS = 128;
 
+  public static final int MAX_IDENTITIES = 1024;
+
   public static final int MAX_POLICIES = 16_384;
 
   /** The policy limit in a cluster without {@link Capability#MANY_POLICIES}. */

@@ -106,6 +106,12 @@ public interface RegistryView {
     return DnsRecordSet.of(dnsRecords(), networkName);
   }
 
+  /** Workload identities by name. The instance stays the same until one changes. */
+  PersistentMap<String, WorkloadIdentity> identities();
+
+  /** The latest root of workload identities, and the one before it. */
+  List<WorkloadRoot> workloadRoots();
+
   /** The owner of each resource that a manifest or labels manage. */
   PersistentMap<ResourceId, String> owners();
 

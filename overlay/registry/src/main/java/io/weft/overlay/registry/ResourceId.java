@@ -13,7 +13,8 @@ public record ResourceId(Kind kind, String name) implements Comparable<ResourceI
     SERVICE,
     POLICY,
     ROUTE,
-    DNS;
+    DNS,
+    IDENTITY;
 
     public String text() {
       return name().toLowerCase(Locale.ROOT);

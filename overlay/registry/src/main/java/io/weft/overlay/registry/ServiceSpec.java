@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of a load-balanced service: its backend selector, ports and balancing. An invalid
  * one cannot be built.
+ *
+ * @param maxConnections each backend's open connections from one host; 0 for no limit
  */
 public record ServiceSpec(
     LabelSelector selector,
@@ -17,11 +19,13 @@ public record ServiceSpec(
     Algorithm algorithm,
     HealthCheck health,
     boolean preserveClient,
-    @Nullable TrafficSplit split) {
+    @Nullable TrafficSplit split,
+    int maxConnections) {
   /** The endpoint label that gives a backend its weight. */
   public static final String WEIGHT_LABEL = "weft.weight";
 
   private static final int MAX_PORTS = 16;
+  private static final int MAX_CONNECTIONS = 65_535;
   private static final int MAX_SELECTOR_LENGTH = 1_024;
 
   public ServiceSpec {
@@ -42,6 +46,7 @@ public record ServiceSpec(
           "the selector allows only one value of '%s'; remove it from the selector, or split by another label"
               .formatted(split.label()));
     }
+    checkRange("max-connections", maxConnections, 0, MAX_CONNECTIONS);
     checkRange("the number of ports", ports.size(), 1, MAX_PORTS);
     checkRange("the selector's length", selector.toString().length(), 1, MAX_SELECTOR_LENGTH);
     for (int i = 0; i < ports.size(); i++) {
@@ -61,8 +66,23 @@ public record ServiceSpec(
     this(selector, ports, algorithm, health, false, null);
   }
 
+  public ServiceSpec(
+      LabelSelector selector,
+      List<ServicePort> ports,
+      Algorithm algorithm,
+      HealthCheck health,
+      boolean preserveClient,
+      @Nullable TrafficSplit split) {
+    this(selector, ports, algorithm, health, preserveClient, split, 0);
+  }
+
   public ServiceSpec withSplit(@Nullable TrafficSplit wanted) {
-    return new ServiceSpec(selector, ports, algorithm, health, preserveClient, wanted);
+    return new ServiceSpec(
+        selector, ports, algorithm, health, preserveClient, wanted, maxConnections);
+  }
+
+  public ServiceSpec withMaxConnections(int limit) {
+    return new ServiceSpec(selector, ports, algorithm, health, preserveClient, split, limit);
   }
 
   /** Reads an algorithm's label. */

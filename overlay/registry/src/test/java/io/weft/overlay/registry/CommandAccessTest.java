@@ -13,6 +13,7 @@ import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.hosts.WorkerCommands;
+import io.weft.overlay.registry.identities.IdentityCommands;
 import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -96,6 +97,17 @@ class CommandAccessTest {
           admins(new ChangeDns(ChangeDns.Action.ADD, RECORD)),
           admins(new ChangeDns(ChangeDns.Action.SET, RECORD)),
           admins(new ChangeDns(ChangeDns.Action.REMOVE, RECORD)),
+          admins(
+              new IdentityCommands.PutIdentity(
+                  new WorkloadIdentity(
+                      "db",
+                      "blue",
+                      new LabelSelector(new TreeMap<>(Map.of("a", "b"))),
+                      List.of(WorkloadIdentity.ADMINS),
+                      60_000,
+                      null))),
+          admins(new IdentityCommands.RemoveIdentity("db")),
+          voters(new IdentityCommands.PublishRoot(new WorkloadRoot(HASH, HASH, 0))),
           admins(new Adopt(ResourceId.network("blue"), "default")),
           admins(new Batch(ResourceId.LABELS, List.of())),
           admins(

@@ -235,6 +235,9 @@ class RegistryPropertyTest {
           assertThat(copy.remove("service " + c.key())).isNotNull();
       case RegistryChange.DnsIs c -> copy.put("dns " + c.key(), c.records());
       case RegistryChange.DnsGone c -> assertThat(copy.remove("dns " + c.key())).isNotNull();
+      case RegistryChange.IdentityIs c -> copy.put("identity " + c.key(), c.identity());
+      case RegistryChange.IdentityGone c ->
+          assertThat(copy.remove("identity " + c.key())).isNotNull();
       case RegistryChange.HostGone c -> copy.remove("host " + c.key());
       case RegistryChange.HostIs c -> copy.put("host " + c.key(), c.host());
     }

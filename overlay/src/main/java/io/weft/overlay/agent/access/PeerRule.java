@@ -53,6 +53,7 @@ public record PeerRule(Role role, @Nullable Budget budget) {
     return switch (topic) {
       case VERIFY, FLOWS, NETWORK_USE, ADMIN_COMMAND -> ADMINS;
       case EXPLAIN -> limited(Budget.COSTLY_MESSAGES); // only for a network in scope
+      case SIGN_SVID -> limited(Budget.COSTLY_MESSAGES); // only for an identity that names it
       case CONFIRM_OWNERS -> limited(Budget.REQUESTS); // about the sender's endpoints only
     };
   }

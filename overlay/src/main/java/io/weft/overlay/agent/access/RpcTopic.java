@@ -11,6 +11,7 @@ public enum RpcTopic {
   FLOWS("flows"),
   NETWORK_USE("network-use"),
   ADMIN_COMMAND("admin-command"),
+  SIGN_SVID("sign-svid"),
   CONFIRM_OWNERS("confirm-owners");
 
   private final String wireName;

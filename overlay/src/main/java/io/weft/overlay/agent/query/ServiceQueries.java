@@ -3,6 +3,7 @@ package io.weft.overlay.agent.query;
 import io.weft.overlay.agent.labels.LabelIndex;
 import io.weft.overlay.agent.names.NameController;
 import io.weft.overlay.agent.services.ServiceController;
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.labels.Labelled;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.LabelGroup;
@@ -19,6 +20,11 @@ import java.util.function.Predicate;
 public interface ServiceQueries extends ClusterQueries {
   default List<Service> balancedServices() {
     return source().get(ServiceController.class).services();
+  }
+
+  /** The labels that services and workload identities depend on. */
+  default List<LabelUse> labelUses() {
+    return LabelUse.all(balancedServices(), registry().identities().values());
   }
 
   default List<Backend> backends(String service) {

@@ -6,14 +6,14 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.EndpointQueries;
+import io.weft.overlay.agent.query.ServiceQueries;
+import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.Service;
-import io.weft.overlay.registry.ServiceSpec;
 import io.weft.runtimes.docker.agent.Absences;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.engine.Engine;
@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +62,7 @@ public final class ContainerController {
 
   private volatile boolean sandboxesHidden;
   private long policyRevision;
-  private Set<ServiceSpec> specs = Set.of();
+  private List<LabelUse> uses = List.of();
 
   private record Source(
       LocalEndpoint endpoint,
@@ -84,14 +83,14 @@ public final class ContainerController {
   }
 
   /**
-   * Publishes the labels that new policies and services match. Needs no engine, which may be down.
+   * Publishes the labels that new policies, services and identities match. Needs no engine, which
+   * may be down.
    */
   public void followSelectors() {
     long revision = control.registry(RegistryView::policyRevision);
-    Set<ServiceSpec> current =
-        control.balancedServices().stream().map(Service::balancing).collect(Collectors.toSet());
-    if (revision != policyRevision || !current.equals(specs)) {
-      specs = current;
+    List<LabelUse> current = control.read(ServiceQueries::labelUses);
+    if (revision != policyRevision || !current.equals(uses)) {
+      uses = current;
       policyRevision = revision;
       control.ownedBy(Owner.Kind.DOCKER).forEach(e -> advance(e.owner(), e.record().name()));
     }

@@ -6,6 +6,7 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.dns.DnsService;
+import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -275,7 +276,7 @@ public final class Sandboxes implements AutoCloseable {
                 record.id(),
                 described.metadata(),
                 policies,
-                control.balancedServices(),
+                control.read(ServiceQueries::labelUses),
                 optionalLabels ? share : new MetadataBudget.Share(0, share.limits()));
     Stage stage;
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {

@@ -2,6 +2,7 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
@@ -103,7 +104,9 @@ final class SharedNamespaces {
     Set<String> keys =
         new TreeSet<>(
             MetadataBudget.required(
-                    merged, control.policiesOf(endpoint.record()), control.balancedServices())
+                    merged,
+                    control.policiesOf(endpoint.record()),
+                    control.read(ServiceQueries::labelUses))
                 .keySet());
     guest.labels.keySet().stream()
         .filter(key -> key.startsWith(WeftLabels.PREFIX))

@@ -43,6 +43,7 @@ public final class FeatureMonitor implements Probes {
   private final DnsChecker dns;
   private final RequestedSettings requested = new RequestedSettings();
   private final BandwidthChecker bandwidth;
+  final IdentityChecker identities;
   private final boolean used;
   private final long boundMillis;
   private final Map<List<Object>, Long> lapsedMillis = new LinkedHashMap<>();
@@ -60,6 +61,7 @@ public final class FeatureMonitor implements Probes {
     policies = new PolicyMonitor(fleet, containers, ways.exemptions());
     dns = new DnsChecker();
     bandwidth = new BandwidthChecker(fleet.findings(), requested);
+    identities = new IdentityChecker(fleet, truth, containers);
     used = fleet.scenario().workload().stream().anyMatch(FeatureMonitor::usesFeature);
     boundMillis =
         Math.max(
@@ -190,6 +192,7 @@ public final class FeatureMonitor implements Probes {
         routes.check(view, lapses::add);
         routes.checkDeclared(view, requested, lapses::add);
         bandwidth.check(view, lapses::add);
+        identities.check(view, lapses::add);
         if (dns.checkCustom(view, requested, lapses::add)) {
           fleet.findings().mark("custom-record-served");
         }

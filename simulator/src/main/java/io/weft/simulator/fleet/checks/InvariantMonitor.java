@@ -5,6 +5,7 @@ import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.core.GossipCounts;
 import io.weft.gossip.transport.Channel;
+import io.weft.identity.core.Grants;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.consensus.EngineStatus;
@@ -236,6 +237,7 @@ public final class InvariantMonitor implements HostMonitor {
   public void emitted(int number, HostEvent event) {
     FleetHost host = fleet.host(number);
     fleet.world().trace().add(event.type());
+    features.identities.emitted(host, event);
     fleet
         .observer()
         .event(
@@ -464,6 +466,11 @@ public final class InvariantMonitor implements HostMonitor {
   /** Records a request to rekey the host's tunnels. */
   public void rotating(FleetHost host) {
     rotations.rotating(host);
+  }
+
+  @Override
+  public void granted(int number, Grants grants) {
+    features.identities.granted(fleet.host(number), grants);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.weft.overlay.consensus.EpochEngine;
 import io.weft.overlay.registry.Blob;
 import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
+import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.world.World;
 import java.net.InetAddress;
@@ -317,6 +318,9 @@ public final class FleetHost implements Machine {
     timerNanos = Long.MAX_VALUE;
     environment.monitor().started(number);
     put(ours, new HostInput.Start(disk.instance));
+    if (!environment.scenario().steps(FeatureWork.DeclareIdentity.class).isEmpty()) {
+      put(ours, SimulatedIdentities.install(this, ours));
+    }
     if (!disk.detours.isEmpty()) {
       put(ours, new UnderlayInput.FormerDetours(disk.detours));
     }

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.model;
 
+import io.weft.identity.core.Credential;
 import io.weft.overlay.agent.control.Generations;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.Instance;
@@ -12,6 +13,7 @@ import io.weft.security.identity.NodeId;
 import io.weft.security.keyring.GossipKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -34,6 +36,7 @@ public final class HostDisk {
   public boolean ranBefore;
 
   public LocalState local = LocalState.NONE;
+  Map<String, Credential> svids = Map.of();
 
   /** Lazy, because a replica saved as a snapshot and a tail is replayed only when it is read. */
   public @Nullable Supplier<HostOptions.SavedRegistry> registry;
@@ -129,6 +132,7 @@ public final class HostDisk {
     generation = other.generation;
     usedSpares = other.usedSpares;
     local = other.local;
+    svids = other.svids;
     registry = other.registry;
     peers = other.peers;
     aliased = other.aliased;
@@ -149,6 +153,7 @@ public final class HostDisk {
     generation = 0;
     usedSpares = 0;
     local = LocalState.NONE;
+    svids = Map.of();
     registry = null;
     peers = null;
     aliased = List.of();

@@ -2,6 +2,7 @@ package io.weft.simulator.fleet.model;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.transport.Channel;
+import io.weft.identity.core.Grants;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.request.Refusal;
@@ -55,4 +56,7 @@ public interface HostMonitor {
   void applied(int number, DesiredState desired);
 
   void kernelChanged(int number);
+
+  /** A host has decided which identities its endpoints get. */
+  void granted(int number, Grants grants);
 }

@@ -12,13 +12,16 @@ import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.gossip.wire.UserItem;
+import io.weft.identity.proto.SignRequest;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.access.PeerAccess;
+import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.paths.PathController;
 import io.weft.overlay.agent.paths.proto.PathMessage;
 import io.weft.overlay.agent.proto.RegistryMessage;
+import io.weft.overlay.agent.proto.Rpc;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.replication.ClusterContext;
@@ -144,6 +147,7 @@ public final class RogueWorker implements Controller {
       claimCopy();
       claimMove();
       attackEvents();
+      requestSvids(view);
     }
   }
 
@@ -172,6 +176,24 @@ public final class RogueWorker implements Controller {
         .forEach(service -> commands.add(new ServiceCommands.RemoveService(service.name())));
     ByteString command = ByteString.copyFrom(encode(inTurn(commands)));
     send(voter, RegistryMessage.newBuilder().setSubmit(Submit.newBuilder().setCommand(command)));
+  }
+
+  /** Requests a certificate for every identity, whether or not it names this host. */
+  private void requestSvids(RegistryView view) {
+    for (String identity : view.identities().keySet()) {
+      var request =
+          SignRequest.newBuilder()
+              .setIdentity(identity)
+              .setPublicKey(
+                  ByteString.copyFrom(context.identity.certificate().getPublicKey().getEncoded()));
+      send(
+          inTurn(view.wantedVoters()),
+          RegistryMessage.newBuilder()
+              .setRpc(
+                  Rpc.newBuilder()
+                      .setTopic(RpcTopic.SIGN_SVID.wireName())
+                      .setPayload(request.build().toByteString())));
+    }
   }
 
   private byte[] encode(RegistryCommand command) {

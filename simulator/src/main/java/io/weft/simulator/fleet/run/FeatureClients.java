@@ -10,6 +10,7 @@ import io.weft.overlay.registry.TrafficSplit;
 import io.weft.overlay.registry.batch.Adopt;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.dns.ChangeDns;
+import io.weft.overlay.registry.identities.IdentityCommands;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.routes.RouteCommands;
@@ -65,6 +66,9 @@ final class FeatureClients {
       case FeatureWork.DnsRecord w -> submit(w, "record " + w.name(), () -> changeDns(w));
       case FeatureWork.LimitBandwidth w -> submit(w, "bandwidth", () -> limit(w));
       case FeatureWork.DeclareRoute w -> w.hosts().forEach(host -> declare(w, host));
+      case FeatureWork.DeclareIdentity w -> submit(w, "identity " + w.name(), () -> identity(w));
+      case FeatureWork.RemoveIdentity w ->
+          submit(w, "identity " + w.name(), () -> new IdentityCommands.RemoveIdentity(w.name()));
       case FeatureWork.ApplyPolicy w ->
           submit(
               w,
@@ -88,6 +92,11 @@ final class FeatureClients {
             .orElseThrow();
     return new ServiceCommands.UpdateService(
         work.name(), Services.spec(service).withSplit(TrafficSplit.parse(work.split())));
+  }
+
+  private RegistryCommand identity(FeatureWork.DeclareIdentity work) {
+    return new IdentityCommands.PutIdentity(
+        work.on(work.hosts().stream().map(number -> fleet.host(number).spec.name()).toList()));
   }
 
   private void drain(FeatureWork.DrainBackends work) {

@@ -136,6 +136,17 @@ final class FeatureMutantsTest {
     theInvariantAloneCatchesIt(mutant, invariant, "mutants/operator-changes.yaml");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Demand, selecting, selects, a host ignores the selector",
+    "Issuer, decide, permits, a voter signs for any host"
+  })
+  void aWrongIdentityIsCaught(String type, String method, String call, String name)
+      throws Exception {
+    var edit = new Mutant.CallAnswers("io.weft.identity.core." + type, method, call, true);
+    theInvariantAloneCatchesIt(Mutant.of(name, edit), "INV-ID-1", "mutants/identities.yaml");
+  }
+
   @Test
   void aResyncThatRewritesAnIntactTableIsCaught() throws Exception {
     Mutant mutant =

@@ -34,7 +34,7 @@ final class GeneratorCoverageTest {
           Scenarios.RANDOM,
           List.of(32, 14, 38, 246),
           "random-operations",
-          List.of(3, 4, 5, 6, 8, 9));
+          List.of(3, 4, 5, 6, 8, 9, 10));
 
   /** The commands that no sweep commits, with the reasons. */
   private static final Map<BodyCase, String> EXEMPT =
@@ -63,7 +63,9 @@ final class GeneratorCoverageTest {
           "backend-drained",
           "custom-record-served",
           "bandwidth-limited",
-          "declared-route-used");
+          "declared-route-used",
+          "svid-renewed",
+          "svid-refused");
 
   private static final List<Scenario> GENERATED =
       Scenarios.library().stream()

@@ -5,6 +5,7 @@ import io.weft.linux.ip.IpPort;
 import java.net.Inet6Address;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * @param slots the backends, each as often as its weight asks; if empty, connections are refused
  * @param reportRefusals whether to report the connections that backends refuse
  * @param split if it has groups, they divide the slots and replace {@code catchUp}
+ * @param limit the cap on each backend's connections; only TCP has one
  */
 public record Frontend(
     String service,
@@ -30,9 +32,40 @@ public record Frontend(
     List<IpPort> slots,
     CatchUp catchUp,
     boolean reportRefusals,
-    Split split) {
+    Split split,
+    Limit limit) {
   /** The longest list of slots in one group. */
   public static final int MAX_SLOTS = 8_192;
+
+  /** A frontend without a connection limit. */
+  public Frontend(
+      String service,
+      PortRange.Protocol protocol,
+      IpPort address,
+      List<HostPort> published,
+      List<HostPort> proxied,
+      boolean preserveClient,
+      List<List<IpBlock>> sources,
+      Algorithm algorithm,
+      List<IpPort> slots,
+      CatchUp catchUp,
+      boolean reportRefusals,
+      Split split) {
+    this(
+        service,
+        protocol,
+        address,
+        published,
+        proxied,
+        preserveClient,
+        sources,
+        algorithm,
+        slots,
+        catchUp,
+        reportRefusals,
+        split,
+        Limit.NONE);
+  }
 
   /** How a connection's backend is chosen. */
   public enum Algorithm {
@@ -62,6 +95,20 @@ public record Frontend(
    */
   public record Split(List<Group> groups, List<Integer> turns, List<IpPort> retained) {
     public static final Split NONE = new Split(List.of(), List.of(), List.of());
+  }
+
+  /**
+   * How many connections each backend may have from this host, over all frontends of the service.
+   *
+   * @param backends the endpoint ID of each backend. Those out of rotation are included, since they
+   *     may return with their connections still open
+   */
+  public record Limit(int connections, Map<IpPort, String> backends) {
+    public static final Limit NONE = new Limit(0, Map.of());
+  }
+
+  public boolean isLimited() {
+    return limit.connections() > 0;
   }
 
   /** The backends whose existing flows stay with them. */

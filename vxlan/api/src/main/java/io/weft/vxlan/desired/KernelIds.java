@@ -16,7 +16,7 @@ public final class KernelIds {
   public static final int MARK_REPLY = 0x1000; // carries conntrack state to bridge rules
 
   // Connection mark bits of services.
-  public static final int CONNMARK_OPEN = 0x0010_0000; // counts for least connections
+  public static final int CONNMARK_OPEN = 0x0010_0000; // for least connections and limits
   public static final int CONNMARK_PUBLISHED = 0x0020_0000;
   public static final int CONNMARK_PRESERVED = 0x0040_0000; // keeps the client's address
 
@@ -35,6 +35,7 @@ public final class KernelIds {
   public static final int CHAIN_GUARD_INPUT = -300;
   public static final int CHAIN_ACCESS_SOURCES = -300;
   public static final int CHAIN_POLICY = -190;
+  public static final int CHAIN_SERVICE_LIMITS = -180;
   public static final int CHAIN_DNS_DNAT = -120;
   public static final int CHAIN_SERVICE_DNAT = -110; // before iptables and kube-proxy
   public static final int CHAIN_PORT_DNAT = -100;

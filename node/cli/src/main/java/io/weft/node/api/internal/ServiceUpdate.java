@@ -23,6 +23,7 @@ public record ServiceUpdate(
     put(options, "preserve-client", view.preserveClient(), "");
     put(options, "algorithm", view.algorithm(), "");
     put(options, "split", view.split(), "");
+    put(options, "max-connections", view.maxConnections(), "");
     put(options, "health", view.health(), "");
     put(options, "health-interval", view.healthIntervalMillis(), "ms");
     put(options, "health-timeout", view.healthTimeoutMillis(), "ms");

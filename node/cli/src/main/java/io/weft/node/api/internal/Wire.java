@@ -80,7 +80,10 @@ public final class Wire {
     }
   }
 
-  /** Adds the kind and key {@code dns}: a custom record set or forwarded zone. */
+  /**
+   * Adds the kinds and keys {@code dns}, a custom record set or forwarded zone, and {@code
+   * identity}.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record RegistryChangeView(
       String kind,
@@ -90,18 +93,22 @@ public final class Wire {
       @Nullable HostView host,
       @Nullable PolicyView policy,
       @Nullable ServiceView service,
-      @Nullable DnsRecordView dns) {
+      @Nullable DnsRecordView dns,
+      @Nullable IdentityView identity) {
     public RegistryChangeView(
         String kind,
         String id,
         @Nullable NetworkView network,
         @Nullable LeaseView lease,
         @Nullable HostView host) {
-      this(kind, id, network, lease, host, null, null, null);
+      this(kind, id, network, lease, host, null, null, null, null);
     }
   }
 
-  /** Adds {@code split}, such as {@code version=stable:90,canary:10}. */
+  /**
+   * Adds {@code split}, such as {@code version=stable:90,canary:10}. Adds {@code maxConnections}:
+   * the most open connections from one client host to each backend.
+   */
   public record BalancerView(
       SortedMap<String, String> selector,
       List<String> ports,
@@ -113,7 +120,8 @@ public final class Wire {
       @Nullable Integer maxFails,
       @Nullable Long ejectMillis,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean preserveClient,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String split) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String split,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer maxConnections) {}
 
   public record ServiceRequest(
       String name,

@@ -1,6 +1,7 @@
 package io.weft.node.cli.common;
 
 import io.weft.node.api.internal.DnsRecordView;
+import io.weft.node.api.internal.IdentityView;
 import io.weft.node.api.internal.NetworkDetails;
 import io.weft.node.api.internal.RouteView;
 import io.weft.node.api.internal.Wire.EndpointView;
@@ -29,6 +30,7 @@ public enum ResourceType {
   SERVICE("services", ServiceView.class, "host", "web", "name", "ip"),
   ROUTE("routes", RouteView.class, "host", "192.168.10.0/24", "subnet"),
   RECORD("records", DnsRecordView.class, "", "blue/db.example/A", "id", "name"),
+  IDENTITY("identities", IdentityView.class, "", "web", "name", "spiffeId"),
   TOKEN("tokens", TokenStatusView.class, "", "k5xw2mfqzd", "id"),
   EVENT("events", EventView.class, "", "42", "index");
 

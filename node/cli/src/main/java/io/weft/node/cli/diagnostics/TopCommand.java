@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description = {
-      "Show hosts, traffic, endpoints and events live.",
+      "Show hosts, traffic, endpoints, events and containers' packet loss live.",
       "Without a terminal, or with -o json or yaml, prints one sample."
     },
     footer = {"", "Example:", "  weft top --interval 2s"})
@@ -45,7 +45,7 @@ public final class TopCommand implements Callable<Integer> {
       throw new ApiException(ErrorKind.USAGE, "--interval must be from 100ms to 1h");
     }
     TopModel model = new TopModel(socket.client().local());
-    model.sample();
+    model.sample(false); // fails before the screen is cleared
     if (!once && output.isForPeople()) {
       try (Terminal terminal =
           TerminalBuilder.builder()
@@ -59,14 +59,18 @@ public final class TopCommand implements Callable<Integer> {
         }
       }
     }
+    model.sample(true);
     Thread.sleep(interval);
-    TopModel.Sample sample = model.sample();
+    TopModel.Sample sample = model.sample(true);
     output.print(
         sample,
         () ->
             String.join("\n", TopModel.header(sample))
                 + "\n\n"
-                + model.table(TopModel.Page.HOSTS, sample, false));
+                + model.table(TopModel.Page.HOSTS, sample, false)
+                + (sample.containers().isEmpty()
+                    ? ""
+                    : "\n" + ContainerRates.table(sample.containers())));
     return ExitCodes.DONE;
   }
 }

@@ -26,7 +26,8 @@ final class TopModel {
     HOSTS,
     ENDPOINTS,
     NETWORKS,
-    EVENTS
+    EVENTS,
+    LOSS
   }
 
   record Row(
@@ -39,21 +40,27 @@ final class TopModel {
     }
   }
 
-  record Sample(StatusView status, List<Row> hosts) {}
+  record Sample(StatusView status, List<Row> hosts, List<ContainerRates.Row> containers) {}
 
   private static final int MAX_WARNINGS = 3;
   private static final List<String> UNITS = List.of("bit/s", "kbit/s", "Mbit/s", "Gbit/s");
 
   private final ApiClient client;
+  private final ContainerRates containers;
   private Map<String, TunnelView> previous = Map.of();
   private long previousNanos;
 
   TopModel(ApiClient client) {
     this.client = client;
+    containers = new ContainerRates(client);
   }
 
-  /** Takes a sample. Rates are averages since the previous sample. */
-  Sample sample() {
+  /**
+   * Takes a sample. Rates are averages since the previous sample.
+   *
+   * @param withContainers whether the agent is to read every container's counters
+   */
+  Sample sample(boolean withContainers) {
     Map<String, TunnelView> tunnels = new HashMap<>();
     client.tunnels().tunnels().forEach(tunnel -> tunnels.put(tunnel.peer(), tunnel));
     long now = System.nanoTime();
@@ -75,7 +82,8 @@ final class TopModel {
     }
     previous = tunnels;
     previousNanos = now;
-    return new Sample(client.status(), rows);
+    return new Sample(
+        client.status(), rows, withContainers ? containers.sample() : containers.skip());
   }
 
   /**
@@ -141,6 +149,7 @@ final class TopModel {
                         Listings.labels(e.labels())));
         yield table.format();
       }
+      case LOSS -> ContainerRates.table(sample.containers());
       case NETWORKS -> NetworksCommand.table(client.networks().networks());
       case EVENTS -> {
         Table table = new Table("UTC", "TYPE", "SUBJECT", "CAUSE");

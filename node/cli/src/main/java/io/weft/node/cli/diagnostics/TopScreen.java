@@ -19,7 +19,7 @@ import org.jline.utils.NonBlockingReader;
 /** The full-screen display of {@code weft top}, and its keys. */
 final class TopScreen {
   private static final String KEYS =
-      "1 hosts  2 endpoints  3 networks  4 events  s sort  arrows scroll  q quit";
+      "1 hosts  2 endpoints  3 networks  4 events  5 loss  s sort  j/k scroll  q quit";
   private static final Pattern BAD =
       Pattern.compile("(?<=^| )(failed|suspect|down|degraded|NO QUORUM|fail:|warn:)(?= |$)");
   private static final long POLL_MILLIS = 100;
@@ -96,7 +96,7 @@ final class TopScreen {
     List<Page> pages = List.of(Page.values());
     switch (key) {
       case "q", "Q", "\003" -> quit = true;
-      case "1", "2", "3", "4" -> show(pages.get(Integer.parseInt(key) - 1));
+      case "1", "2", "3", "4", "5" -> show(pages.get(Integer.parseInt(key) - 1));
       case "\t" -> show(pages.get((pages.indexOf(page) + 1) % pages.size()));
       case "s" -> {
         byTraffic = !byTraffic;
@@ -121,7 +121,7 @@ final class TopScreen {
 
   private void refresh() {
     try {
-      TopModel.Sample sample = model.sample();
+      TopModel.Sample sample = model.sample(page == Page.LOSS);
       header = TopModel.header(sample);
       table = model.table(page, sample, byTraffic).lines().toList();
     } catch (ApiException e) {

@@ -223,7 +223,7 @@ public final class NetworkCommand extends CommandGroup {
       name = "rm",
       description = {
         "Remove a network that has no endpoints.",
-        "Also removes its policies, services, routes and DNS records."
+        "Also removes its policies, services, routes, DNS records and identities."
       },
       footer = {"", "Example:", "  weft network rm blue"})
   static final class Remove extends AgentCall<NetworkView> {

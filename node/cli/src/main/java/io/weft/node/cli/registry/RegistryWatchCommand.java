@@ -3,6 +3,7 @@ package io.weft.node.cli.registry;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.Json;
 import io.weft.node.api.internal.DnsRecordView;
+import io.weft.node.api.internal.IdentityView;
 import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.internal.Wire.RegistryChangeView;
 import io.weft.node.api.internal.Wire.RegistryChangesView;
@@ -101,6 +102,10 @@ public final class RegistryWatchCommand implements Callable<Integer> {
     DnsRecordView dns = change.dns();
     if (dns != null) {
       return "dns %s  %s".formatted(dns.id(), Table.printable(String.join(", ", dns.values())));
+    }
+    IdentityView identity = change.identity();
+    if (identity != null) {
+      return "identity %s  %s".formatted(identity.name(), identity.network());
     }
     HostView host = change.host();
     return host != null

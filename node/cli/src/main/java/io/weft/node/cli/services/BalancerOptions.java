@@ -56,6 +56,12 @@ final class BalancerOptions {
   private @Nullable String split;
 
   @Option(
+      names = "--max-connections",
+      paramLabel = "N",
+      description = "Cap on open connections, per backend and client host (default: 0, no cap).")
+  private @Nullable Integer maxConnections;
+
+  @Option(
       names = "--health",
       paramLabel = "CHECK",
       description =
@@ -123,7 +129,8 @@ final class BalancerOptions {
         maxFails,
         millis(ejectTime),
         preserveClient,
-        split);
+        split,
+        maxConnections);
   }
 
   private static @Nullable Long millis(@Nullable Duration duration) {

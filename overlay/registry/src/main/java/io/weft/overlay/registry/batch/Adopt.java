@@ -26,7 +26,11 @@ public record Adopt(ResourceId id, String owner) implements RegistryCommand {
 
   @Override
   public Capability requirement() {
-    return id.kind() == ResourceId.Kind.DNS ? Capability.DNS_RECORDS : Capability.ADOPTION;
+    return switch (id.kind()) {
+      case IDENTITY -> Capability.WORKLOAD_IDENTITIES;
+      case DNS -> Capability.DNS_RECORDS;
+      case NETWORK, SERVICE, POLICY, ROUTE -> Capability.ADOPTION;
+    };
   }
 
   @Override
@@ -54,6 +58,7 @@ public record Adopt(ResourceId id, String owner) implements RegistryCommand {
       case SERVICE -> data.services.containsKey(id.name());
       case ROUTE -> data.routes.containsKey(id);
       case DNS -> data.dns.containsKey(id);
+      case IDENTITY -> data.identities.containsKey(id.name());
       case POLICY -> {
         String[] parts = id.name().split("/", 2);
         yield parts.length == 2 && data.policies.named(parts[0], parts[1]).isPresent();

@@ -8,8 +8,10 @@ import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.ResourceId;
+import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.dns.AliasLoops;
 import io.weft.overlay.registry.dns.ChangeDns;
+import io.weft.overlay.registry.identities.IdentityCommands;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.proto.Command;
@@ -136,6 +138,12 @@ public record Batch(String owner, List<RegistryCommand> steps) implements Regist
         Verb put = data.dns.containsKey(set.id()) ? Verb.UPDATE : Verb.CREATE;
         yield new Target(action == ChangeDns.Action.REMOVE ? Verb.REMOVE : put, set.id());
       }
+      case IdentityCommands.PutIdentity(WorkloadIdentity identity) ->
+          new Target(
+              data.identities.containsKey(identity.name()) ? Verb.UPDATE : Verb.CREATE,
+              identity.id());
+      case IdentityCommands.RemoveIdentity(String name) ->
+          new Target(Verb.REMOVE, WorkloadIdentity.id(name));
       case Adopt adopt -> new Target(Verb.UPDATE, adopt.id());
       default -> null;
     };

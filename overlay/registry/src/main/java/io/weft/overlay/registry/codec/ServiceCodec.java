@@ -45,6 +45,7 @@ public final class ServiceCodec {
             .setMaxFails(health.maxFails())
             .setEjectMillis(health.ejectMillis())
             .setPreserveClient(spec.preserveClient())
+            .setMaxConnections(spec.maxConnections())
             .setSplit(Objects.toString(spec.split(), ""));
     for (ServicePort port : spec.ports()) {
       var entry =
@@ -106,7 +107,8 @@ public final class ServiceCodec {
               proto.getMaxFails(),
               proto.getEjectMillis()),
           proto.getPreserveClient(),
-          proto.getSplit().isEmpty() ? null : TrafficSplit.parse(proto.getSplit()));
+          proto.getSplit().isEmpty() ? null : TrafficSplit.parse(proto.getSplit()),
+          proto.getMaxConnections());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException("invalid service: " + e.getMessage());
     }

@@ -12,6 +12,7 @@ import io.weft.overlay.registry.dns.ChangeDns;
 import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.hosts.WorkerCommands;
+import io.weft.overlay.registry.identities.IdentityCommands;
 import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.overlay.registry.keys.KeyCommands;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -61,7 +62,8 @@ public final class RegistryCodec {
           ChangeDns::decode,
           RegistryCodec::batch,
           Adopt::decode,
-          KeyCommands::decode);
+          KeyCommands::decode,
+          RegistryCodec::identities);
 
   private RegistryCodec() {}
 
@@ -129,6 +131,12 @@ public final class RegistryCodec {
       }
     }
     throw new MalformedRegistryException("the command is empty");
+  }
+
+  /** A method reference would load the class, even in a cluster without identities. */
+  private static @Nullable RegistryCommand identities(Command envelope)
+      throws MalformedRegistryException {
+    return IdentityCommands.decode(envelope);
   }
 
   private static @Nullable RegistryCommand batch(Command envelope)

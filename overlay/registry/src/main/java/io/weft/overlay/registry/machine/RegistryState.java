@@ -27,6 +27,8 @@ import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
 import io.weft.overlay.registry.cluster.ClusterCommands.Barrier;
 import io.weft.overlay.registry.cluster.ClusterCommands.CreateGenesis;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
@@ -314,6 +316,16 @@ public final class RegistryState implements RegistryView {
   @Override
   public PersistentMap<ResourceId, DnsRecordSet> dnsRecords() {
     return data.dns;
+  }
+
+  @Override
+  public PersistentMap<String, WorkloadIdentity> identities() {
+    return data.identities;
+  }
+
+  @Override
+  public List<WorkloadRoot> workloadRoots() {
+    return data.workloadRoots;
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.overlay.registry.dns.DnsRules;
+import io.weft.overlay.registry.identities.IdentityRules;
 import io.weft.overlay.registry.leases.ReservedRules;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
@@ -361,6 +362,9 @@ final class NetworkRules {
     }
     ServiceRules.removeAll(data, network);
     RouteRules.removeAll(data, network);
+    if (!data.identities.isEmpty()) {
+      IdentityRules.removeAll(data, network);
+    }
     DnsRules.removeAll(data, network);
     data.disown(ResourceId.network(c.name()));
     return new Done(new NetworkAnswer(network));

@@ -42,6 +42,9 @@ public final class ServiceCommands {
       if (spec == null) {
         return Capability.BASIC;
       }
+      if (spec.maxConnections() > 0) {
+        return Capability.CONNECTION_LIMITS;
+      }
       if (spec.split() != null) {
         return Capability.SERVICE_SPLITS;
       }
@@ -90,6 +93,9 @@ public final class ServiceCommands {
   public record UpdateService(String name, ServiceSpec spec) implements RegistryCommand {
     @Override
     public Capability requirement() {
+      if (spec.maxConnections() > 0) {
+        return Capability.CONNECTION_LIMITS;
+      }
       return spec.split() == null ? Capability.SERVICE_UPDATES : Capability.SERVICE_SPLITS;
     }
 

@@ -19,6 +19,8 @@ import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
 import io.weft.security.identity.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -105,6 +107,10 @@ public final class RegistryData {
 
   /** The total size of the values in {@link #dns}. */
   public int dnsBytes;
+
+  public PersistentMap<String, WorkloadIdentity> identities = PersistentMap.empty();
+
+  public List<WorkloadRoot> workloadRoots = List.of();
 
   /** See {@link RegistryView#owners}. */
   public PersistentMap<ResourceId, String> owners = PersistentMap.empty();

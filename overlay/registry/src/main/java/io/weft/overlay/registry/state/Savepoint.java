@@ -6,12 +6,15 @@ import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Undoes the current entry's changes to networks, services, policies, routes and DNS records,
- * except for the removal of a network.
+ * Undoes the current entry's changes to networks, services, policies, routes, DNS records and
+ * identities, except for the removal of a network.
  */
 public final class Savepoint {
   private final RegistryData data;
@@ -21,6 +24,8 @@ public final class Savepoint {
   private final PersistentMap<ResourceId, DeclaredRoute> routes;
   private final PersistentMap<ResourceId, DnsRecordSet> dns;
   private final int dnsBytes;
+  private final PersistentMap<String, WorkloadIdentity> identities;
+  private final List<WorkloadRoot> workloadRoots;
   private final PersistentMap<ResourceId, String> owners;
 
   /** Must precede the entry's first change. */
@@ -32,6 +37,8 @@ public final class Savepoint {
     routes = data.routes;
     dns = data.dns;
     dnsBytes = data.dnsBytes;
+    identities = data.identities;
+    workloadRoots = data.workloadRoots;
     owners = data.owners;
   }
 
@@ -44,6 +51,8 @@ public final class Savepoint {
     data.routes = routes;
     data.dns = dns;
     data.dnsBytes = dnsBytes;
+    data.identities = identities;
+    data.workloadRoots = workloadRoots;
     data.owners = owners;
     data.changedByName.clear();
   }

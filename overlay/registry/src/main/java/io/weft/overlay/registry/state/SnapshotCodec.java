@@ -10,6 +10,7 @@ import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.codec.DnsCodec;
 import io.weft.overlay.registry.codec.EncodedPolicy;
+import io.weft.overlay.registry.codec.IdentityCodec;
 import io.weft.overlay.registry.codec.OwnershipCodec;
 import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.codec.RouteCodec;
@@ -94,6 +95,8 @@ public final class SnapshotCodec {
     data.services.values().forEach(s -> snapshot.addServices(ServiceCodec.encode(s)));
     data.routes.values().forEach(route -> snapshot.addRoutes(RouteCodec.encode(route)));
     data.dns.values().forEach(set -> snapshot.addDns(DnsCodec.encode(set)));
+    data.identities.values().forEach(i -> snapshot.addIdentities(IdentityCodec.encode(i)));
+    data.workloadRoots.forEach(root -> snapshot.addWorkloadRoots(IdentityCodec.encode(root)));
     data.owners.forEach((id, owner) -> snapshot.addOwners(OwnershipCodec.encode(id, owner)));
     data.cachedResults.forEach(
         (key, result) ->
@@ -196,6 +199,13 @@ public final class SnapshotCodec {
       DnsRecordSet set = DnsCodec.decode(proto);
       data.dns = data.dns.with(set.id(), set);
       data.dnsBytes += set.valueBytes();
+    }
+    for (var proto : snapshot.getIdentitiesList()) {
+      data.identities = data.identities.with(proto.getName(), IdentityCodec.decode(proto));
+    }
+    if (snapshot.getWorkloadRootsCount() > 0) {
+      data.workloadRoots =
+          snapshot.getWorkloadRootsList().stream().map(IdentityCodec::decode).toList();
     }
     for (var proto : snapshot.getOwnersList()) {
       data.owners = data.owners.with(OwnershipCodec.resource(proto), proto.getOwner());

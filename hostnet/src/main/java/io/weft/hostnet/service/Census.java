@@ -1,0 +1,100 @@
+package io.weft.hostnet.service;
+
+import io.weft.linux.conntrack.Conntrack;
+import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPort;
+import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.SetElement;
+import io.weft.vxlan.desired.Frontend;
+import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.ServiceNetwork;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What conntrack shows of the connections that have a limit, as elements of their backends' sets.
+ *
+ * @param open the connections that are established or in their handshake
+ */
+record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) {
+  private static final int TCP_ESTABLISHED = 3;
+  private static final Conntrack.Filter TRANSLATED =
+      new Conntrack.Filter(
+          PortRange.Protocol.TCP.number(), 0, ConntrackEntry.DNAT, ConntrackEntry.DNAT);
+
+  private record Route(int vni, int zone, Frontend frontend, NamedSet set) {
+    /** The host's own connections, and all on a network with a gateway, are in zone 0. */
+    boolean carries(ConntrackEntry entry) {
+      IpPort called = entry.destination();
+      return (entry.zone() == 0 || entry.zone() == zone)
+          && (called.equals(frontend.address())
+              || ((entry.mark() & KernelIds.CONNMARK_PUBLISHED) != 0
+                  && frontend.published().stream()
+                      .anyMatch(
+                          p -> p.port() == called.port() && p.covers(IpAddress.of(called.ip())))));
+    }
+  }
+
+  /** A local endpoint's address. */
+  record Client(int vni, InetAddress ip) {}
+
+  /**
+   * Scans conntrack in the background. It deletes the connections of {@code departed} clients,
+   * which no packet would ever close.
+   */
+  static CompletableFuture<Census> take(
+      Conntrack conntrack,
+      List<ServiceNetwork> networks,
+      Map<Integer, Integer> zones,
+      Set<Client> departed) {
+    Map<IpPort, List<Route>> routes = new HashMap<>();
+    for (ServiceNetwork network : networks) {
+      int zone = zones.getOrDefault(network.vni(), 0);
+      for (Frontend frontend : network.frontends()) {
+        for (IpPort backend : frontend.limit().backends().keySet()) {
+          routes
+              .computeIfAbsent(backend, _ -> new ArrayList<>())
+              .add(new Route(network.vni(), zone, frontend, LimitRules.openSet(frontend, backend)));
+        }
+      }
+    }
+    Census census = new Census(new HashSet<>(), new LinkedHashMap<>());
+    return conntrack
+        .purge(
+            TRANSLATED,
+            entry -> {
+              for (Route route : routes.getOrDefault(entry.translatedDestination(), List.of())) {
+                if (entry.tcpState() <= TCP_ESTABLISHED && route.carries(entry)) {
+                  if (departed.contains(new Client(route.vni(), entry.source().ip()))) {
+                    return true;
+                  }
+                  census.add(route.set(), entry);
+                }
+              }
+              return false;
+            })
+        .thenApply(_ -> census);
+  }
+
+  private void add(NamedSet set, ConntrackEntry entry) {
+    SetElement element = LimitRules.element(set, entry);
+    open.add(element);
+    if (entry.tcpState() == TCP_ESTABLISHED) {
+      established.computeIfAbsent(set, _ -> new LinkedHashSet<>()).add(element);
+    }
+  }
+
+  Set<SetElement> establishedIn(NamedSet set) {
+    return established.getOrDefault(set, Set.of());
+  }
+}

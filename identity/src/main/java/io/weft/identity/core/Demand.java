@@ -1,0 +1,118 @@
+package io.weft.identity.core;
+
+import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.security.identity.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What this host's endpoints are entitled to (INV-ID-1). It depends only on each endpoint's own
+ * record, never on its address or namespace, which another container may have had.
+ *
+ * @param permitted the identities that name this host
+ * @param endpoints those on networks that have an identity
+ */
+record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
+  /**
+   * One identity that this host may hold.
+   *
+   * @param used whether it has files or selects an endpoint
+   * @param containerNames what to request
+   * @param names what the certificate must then have
+   */
+  record Need(
+      WorkloadIdentity identity, boolean used, List<String> containerNames, Set<String> names) {}
+
+  /**
+   * One endpoint.
+   *
+   * @param identities those that select it and name this host
+   * @param reason the message if there are none
+   */
+  record Claim(LocalEndpoint endpoint, List<String> identities, String reason) {}
+
+  static Demand of(
+      RegistryView registry, NodeId self, List<Service> services, Collection<LocalEndpoint> local) {
+    Map<String, List<WorkloadIdentity>> byNetwork = new TreeMap<>();
+    SortedMap<String, List<String>> namesByIdentity = new TreeMap<>();
+    for (WorkloadIdentity identity : registry.identities().values()) {
+      byNetwork.computeIfAbsent(identity.network(), _ -> new ArrayList<>()).add(identity);
+      if (identity.permits(registry, self)) {
+        namesByIdentity.put(identity.name(), new ArrayList<>());
+      }
+    }
+    List<Claim> claims = new ArrayList<>();
+    for (LocalEndpoint endpoint : local) {
+      // By ID, since a new network may have the name of the endpoint's.
+      String network =
+          registry.networkById(endpoint.record().networkId()).map(n -> n.name()).orElse("");
+      List<WorkloadIdentity> candidates = byNetwork.get(network);
+      if (candidates != null
+          && !endpoint.netns().isEmpty()
+          && endpoint.record().gateway() == null) {
+        List<String> selecting = selecting(candidates, network, endpoint.record().labels());
+        List<String> entitled = selecting.stream().filter(namesByIdentity::containsKey).toList();
+        entitled.forEach(
+            name -> Objects.requireNonNull(namesByIdentity.get(name)).addAll(namesOf(endpoint)));
+        claims.add(new Claim(endpoint, entitled, reason(selecting)));
+      }
+    }
+    SortedMap<String, Need> permitted = new TreeMap<>();
+    namesByIdentity.forEach(
+        (name, ofContainers) -> {
+          WorkloadIdentity identity = Objects.requireNonNull(registry.identities().get(name));
+          boolean used = identity.files() != null || !ofContainers.isEmpty();
+          List<String> claimable =
+              DnsNames.claimable(registry.grant(self).orElseThrow(), ofContainers);
+          Set<String> names =
+              used
+                  ? DnsNames.of(identity, registry.identities().values(), services, claimable)
+                  : Set.of();
+          permitted.put(name, new Need(identity, used, claimable, names));
+        });
+    return new Demand(permitted, claims);
+  }
+
+  /** Whether a key can stay in use. Containers that an earlier selector matched still have it. */
+  boolean continues(Demand before, String identity) {
+    Need now = permitted.get(identity);
+    Need then = before.permitted.get(identity);
+    return now != null
+        && then != null
+        && now.identity.network().equals(then.identity.network())
+        && now.identity.selector().equals(then.identity.selector());
+  }
+
+  private static List<String> selecting(
+      List<WorkloadIdentity> candidates, String network, Map<String, String> labels) {
+    List<String> names = new ArrayList<>();
+    for (WorkloadIdentity identity : candidates) {
+      if (identity.selects(network, labels)) {
+        names.add(identity.name());
+      }
+    }
+    return names;
+  }
+
+  private static List<String> namesOf(LocalEndpoint endpoint) {
+    return Stream.concat(Stream.of(endpoint.record().name()), endpoint.record().aliases().stream())
+        .toList();
+  }
+
+  private static String reason(List<String> selecting) {
+    return selecting.isEmpty()
+        ? "no identity selects this container's labels; see 'weft identity ls'"
+        : "identity %s does not name this host; add it with 'weft identity create --replace'"
+            .formatted(selecting.getFirst());
+  }
+}

@@ -1,0 +1,113 @@
+package io.weft.overlay.registry.identities;
+
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
+import io.weft.overlay.registry.codec.IdentityCodec;
+import io.weft.overlay.registry.proto.Command;
+import io.weft.overlay.registry.state.CommandOutcome;
+import io.weft.overlay.registry.state.RegistryCommand;
+import io.weft.overlay.registry.state.RegistryData;
+import io.weft.overlay.registry.state.Requester;
+import org.jspecify.annotations.Nullable;
+
+/** The commands for workload identities. */
+public final class IdentityCommands {
+  private IdentityCommands() {}
+
+  /** Declares or replaces an identity, and pins the names of its hosts. */
+  public record PutIdentity(WorkloadIdentity identity) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      return Capability.WORKLOAD_IDENTITIES;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isAdmin();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return IdentityRules.put(data, identity);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.setPutIdentity(IdentityCodec.encode(identity));
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event(
+          "workload-identity-declared",
+          identity.name(),
+          "for %s in network %s, on %s"
+              .formatted(identity.selector(), identity.network(), identity.hosts()));
+    }
+  }
+
+  /** Ends an identity's renewals. Its certificates stay valid until they expire. */
+  public record RemoveIdentity(String name) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      return Capability.WORKLOAD_IDENTITIES;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isAdmin();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return IdentityRules.remove(data, name);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.getRemoveIdentityBuilder().setName(name);
+    }
+
+    @Override
+    public void announce(CommandOutcome outcome) {
+      outcome.event("workload-identity-removed", name, "by request");
+    }
+  }
+
+  /** Publishes the root that the current CA derives, unless it is known. */
+  public record PublishRoot(WorkloadRoot root) implements RegistryCommand {
+    @Override
+    public Capability requirement() {
+      return Capability.WORKLOAD_IDENTITIES;
+    }
+
+    @Override
+    public boolean permits(Requester from) {
+      return from.isVoter();
+    }
+
+    @Override
+    public CommandResult apply(RegistryData data) {
+      return IdentityRules.publish(data, root);
+    }
+
+    @Override
+    public void encode(Command.Builder envelope) {
+      envelope.setPublishWorkloadRoot(IdentityCodec.encode(root));
+    }
+  }
+
+  public static @Nullable RegistryCommand decode(Command envelope)
+      throws MalformedRegistryException {
+    return switch (envelope.getBodyCase()) {
+      case PUT_IDENTITY -> new PutIdentity(IdentityCodec.decode(envelope.getPutIdentity()));
+      case REMOVE_IDENTITY -> new RemoveIdentity(envelope.getRemoveIdentity().getName());
+      case PUBLISH_WORKLOAD_ROOT ->
+          new PublishRoot(IdentityCodec.decode(envelope.getPublishWorkloadRoot()));
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,130 @@
+package io.weft.overlay.registry.identities;
+
+import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.CommandResult.Refused;
+import io.weft.overlay.registry.Host;
+import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.RefusalCode;
+import io.weft.overlay.registry.RegistryChange;
+import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.overlay.registry.WorkloadRoot;
+import io.weft.overlay.registry.state.Refusals;
+import io.weft.overlay.registry.state.RegistryData;
+import io.weft.security.identity.NodeId;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for workload identities. */
+public final class IdentityRules {
+  private static final CommandResult DONE = new CommandResult.Done(new CommandResult.Nothing());
+
+  /** At least {@link NodeId#shortForm}. Never a name, which any host that joins could choose. */
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{12,}");
+
+  /** Rotations can follow each other within an old root's hour of trust. */
+  private static final int MAX_ROOTS = 8;
+
+  private IdentityRules() {}
+
+  static CommandResult put(RegistryData data, WorkloadIdentity identity) {
+    Network network = data.networks.named(identity.network());
+    if (network == null) {
+      return Refusals.noNetwork(identity.network());
+    }
+    if (network.kind() == NetworkKind.POOL) {
+      return Refusals.invalid(
+          "a pool has no interfaces of Weft's; use an overlay or internal network");
+    }
+    WorkloadIdentity old = data.identities.get(identity.name());
+    if (old == null && data.identities.size() >= RegistryLimits.MAX_IDENTITIES) {
+      return new Refused(
+          RefusalCode.LIMIT,
+          "a cluster can have %d identities; remove some".formatted(RegistryLimits.MAX_IDENTITIES));
+    }
+    SortedMap<String, NodeId> pins = new TreeMap<>();
+    for (String name : identity.hosts()) {
+      if (name.equals(WorkloadIdentity.ADMINS)) {
+        continue;
+      }
+      List<Host> found = candidates(data, name, old == null ? null : old.pins().get(name));
+      if (found.size() != 1) {
+        return Refusals.invalid(
+            (found.isEmpty()
+                    ? "there is no host '%s'; join it first, or give an ID from 'weft node ls'"
+                    : "several hosts are named '%s'; give an ID from 'weft node ls'")
+                .formatted(name));
+      }
+      if (!found.getFirst().grant().scope().allowsNetwork(network.name())) {
+        return Refusals.invalid(
+            "the scope of host '%s' excludes network %s; widen it with 'weft node demote'"
+                .formatted(name, network.name()));
+      }
+      pins.put(name, found.getFirst().id());
+    }
+    if (data.identities.isEmpty()) {
+      // No certificate needs an older root, whose hour of trust would otherwise begin only now.
+      Blob ca = Objects.requireNonNull(data.caCertificate);
+      data.workloadRoots = data.workloadRoots.stream().filter(root -> root.belongsTo(ca)).toList();
+    }
+    WorkloadIdentity pinned = identity.withPins(pins);
+    if (!pinned.equals(old)) {
+      data.identities = data.identities.with(identity.name(), pinned);
+      data.changedByName.add(new RegistryChange.IdentityIs(pinned));
+    }
+    return DONE;
+  }
+
+  /** A name keeps its host while that is active, so that a namesake cannot block or take it. */
+  private static List<Host> candidates(RegistryData data, String name, @Nullable NodeId pinned) {
+    Host known = pinned == null ? null : data.host(pinned);
+    if (known != null && known.state() == HostState.ACTIVE) {
+      return List.of(known);
+    }
+    boolean byId = ID.matcher(name).matches();
+    return data.hostList().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .filter(host -> byId ? host.id().hex().startsWith(name) : host.name().equals(name))
+        .toList();
+  }
+
+  static CommandResult remove(RegistryData data, String name) {
+    if (!data.identities.containsKey(name)) {
+      return new Refused(RefusalCode.UNKNOWN, "there is no such identity; see 'weft identity ls'");
+    }
+    data.identities = data.identities.without(name);
+    data.disown(WorkloadIdentity.id(name));
+    data.changedByName.add(new RegistryChange.IdentityGone(name));
+    return DONE;
+  }
+
+  public static void removeAll(RegistryData data, Network network) {
+    data.identities.values().stream()
+        .filter(identity -> identity.network().equals(network.name()))
+        .forEach(identity -> remove(data, identity.name()));
+  }
+
+  /** Keeps earlier roots too, whose certificates may still be in use. */
+  static CommandResult publish(RegistryData data, WorkloadRoot root) {
+    Refused bad = Refusals.blob("the root certificate", root.certificate());
+    if (bad != null) {
+      return bad;
+    }
+    if (!root.belongsTo(Objects.requireNonNull(data.caCertificate))) {
+      return new Refused(RefusalCode.CONFLICT, "that is the root of a CA that was replaced");
+    }
+    if (data.workloadRoots.stream().noneMatch(known -> known.caHash().equals(root.caHash()))) {
+      data.workloadRoots =
+          Stream.concat(Stream.of(root), data.workloadRoots.stream()).limit(MAX_ROOTS).toList();
+    }
+    return DONE;
+  }
+}
