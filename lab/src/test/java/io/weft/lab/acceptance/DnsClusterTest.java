@@ -124,9 +124,11 @@ final class DnsClusterTest {
   @Test
   void aStandbyServesAfterACrashAndTheNextAgentInheritsItsNames() throws Exception {
     Path snapshot = lab.hostFolder(2).resolve("weft.sock.dns");
+    // Saving lags behind changes. A snapshot with this endpoint has all the earlier ones.
+    String latest = attach(2, "blue", "latest").view().id();
     until(
         "it is saved",
-        () -> Files.readString(snapshot, StandardCharsets.ISO_8859_1).contains(one.view().id()));
+        () -> Files.readString(snapshot, StandardCharsets.ISO_8859_1).contains(latest));
     lab.lab().stop(1); // so that the next agent cannot learn the names
     try {
       lab.lab().kill(2);
