@@ -88,16 +88,6 @@ def stat(task: pathlib.Path) -> tuple[str, float]:
     return name, (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-def percentile(values, share):
-    return values[min(len(values) - 1, int(share * len(values)))]
-
-
-def spread(values, unit="s", scale=1):
-    """Values, sorted, in a few words."""
-    return ", ".join(f"{label} {percentile(values, share) * scale:.{0 if scale > 1 else 2}f} {unit}"
-                     for label, share in (("p50", 0.5), ("p90", 0.9), ("p99", 0.99), ("worst", 1)))
-
-
 @contextlib.contextmanager
 def cpu_group(name):
     """A temporary cgroup. Processes that remain at the end move to the root."""

@@ -45,11 +45,10 @@ def nginx(enter: list[str]) -> Iterator[None]:
                 server.kill()
 
 
-def wrk(enter: list[str], address: str, seconds: int, connections: int, keep_alive: bool = True,
-        script: str | None = None) -> Load:
+def wrk(enter: list[str], address: str, seconds: int, connections: int, keep_alive: bool = True) -> Load:
     header = [] if keep_alive else ["-H", "Connection: close"]
     report = run(*enter, "wrk", "-t1", f"-c{connections}", f"-d{seconds}s", "--latency", *header,
-                 *(["-s", script] if script else []), f"http://{address}:{PORT}/")
+                 f"http://{address}:{PORT}/")
     rate = re.search(r"Requests/sec:\s+([\d.]+)", report)
     p99 = re.search(r"99%\s+([\d.]+)(us|ms|s)", report)
     if not rate or not p99 or not float(rate[1]):

@@ -190,7 +190,7 @@ class PathCoreTest {
     TwoWays world = new TwoWays(9).connected();
     long before = world.one.sentBytes;
     world.run(600_000);
-    // Inside the tunnel; docs/benchmarks.md says what it is on the wire.
+    // Bytes per second, without the IP and UDP headers.
     assertThat((world.one.sentBytes - before) / 600).isBetween(90L, 120L);
   }
 
