@@ -173,7 +173,18 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE - 1)
+  @Tag("slow")
+  @Order(Integer.MAX_VALUE - 3)
+  void aNewCaBringsANewRootThatBothHostsServe() {
+    String roots = "grep -c BEGIN " + FILES + "%s/svid_bundle.pem";
+    admin.sh("weft ca rotate");
+    awaitOutput(admin, roots.formatted("db"), "2");
+    awaitOutput(worker, roots.formatted("orders"), "2");
+    earlierCertificatesExpire = Instant.now().plus(LIFETIME);
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE - 2)
   void everyProgramWorksThroughRenewals() throws InterruptedException {
     Thread.sleep(Duration.between(Instant.now(), earlierCertificatesExpire));
     awaitOutput(worker, LOGIN, "orders");
@@ -182,7 +193,7 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
+  @Order(Integer.MAX_VALUE - 1)
   void aPartitionAndRestartsKeepTheCertificates() {
     admin.sh("weft export | grep -v lifetime: >/run/day.yaml; weft apply -f /run/day.yaml");
     String day = "openssl x509 -checkend 80000 -in " + FILES;
@@ -201,6 +212,16 @@ final class DockerIdentityTest {
     hosts.heal();
     awaitOutput(worker, LOGIN, "orders");
     awaitOutput(worker, THROUGH_PROXY, "3 orders");
+  }
+
+  @Test
+  @Tag("slow")
+  @Order(Integer.MAX_VALUE)
+  void aRevokedHostDeletesItsKeys() {
+    String keys = "grep -rls 'PRIVATE KEY' " + FILES + " | wc -l";
+    assertThat(worker.sh(keys)).isNotEqualTo("0");
+    admin.sh("weft node revoke h2");
+    awaitOutput(worker, keys, "0");
   }
 
   /** In a partition, {@code weft restart} would wait 45 s for the other host's names. */

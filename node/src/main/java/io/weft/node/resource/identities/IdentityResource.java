@@ -33,16 +33,9 @@ public record IdentityResource(CoreClient calls) {
       summary = "Declare a workload identity",
       description = "Each host that it names must have joined. Needs feature level 6.")
   public IdentityView createIdentity(IdentityRequest request) {
-    var command = new IdentityCommands.PutIdentity(IdentityViews.identity(request));
-    if (!Boolean.TRUE.equals(request.replace())) {
-      var _ = calls.<Long>await(HostInput.Confirm::new);
-      if (calls.registry(registry -> registry.identities().containsKey(request.name()))) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            "identity '%s' exists; add --replace to change it".formatted(request.name()));
-      }
-    }
-    submit(command);
+    submit(
+        new IdentityCommands.PutIdentity(
+            IdentityViews.identity(request), Boolean.TRUE.equals(request.replace())));
     return find(request.name());
   }
 

@@ -11,8 +11,10 @@ import io.weft.overlay.registry.hosts.HostCommands.RegisterHost;
 import io.weft.overlay.registry.hosts.HostCommands.ReleaseHost;
 import io.weft.overlay.registry.hosts.HostCommands.RevokeHost;
 import io.weft.overlay.registry.hosts.HostCommands.SetGrant;
+import io.weft.overlay.registry.identities.IdentityCommands;
 import io.weft.overlay.registry.identities.IdentityCommands.PutIdentity;
 import io.weft.overlay.registry.identities.IdentityCommands.RemoveIdentity;
+import io.weft.overlay.registry.keys.CaCommands;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.NetworkCommands.RemoveNetwork;
@@ -154,6 +156,28 @@ class WorkloadIdentityTest {
     log.refused(new Batch("ci", List.of(put("db", "host2"), put("web", "host9"))));
     assertThat(log.state.identities()).isEmpty();
     assertThat(log.state.changes()).isEmpty();
+  }
+
+  @Test
+  void ofTwoCreationsOnlyTheFirstTakesEffect() {
+    log.done(new PutIdentity(put("db", "host2").identity(), false));
+    assertThat(log.refused(new PutIdentity(put("db", "host3").identity(), false)).code())
+        .isEqualTo(RefusalCode.EXISTS);
+    assertThat(holders()).containsExactly(2);
+  }
+
+  @Test
+  void aFirstIdentityDropsOldRootsUnlessItsBatchIsRefused() {
+    Blob ca = log.state.caCertificate().orElseThrow();
+    var root = new WorkloadRoot(Commands.HASH, Blob.sha256(ca.toByteArray()), 0);
+    log.done(new IdentityCommands.PublishRoot(root));
+    log.done(
+        new CaCommands.RotateCa(
+            1, Commands.HASH, Commands.HASH, new TreeMap<>(Map.of(host(1), Commands.HASH))));
+    log.refused(new Batch("ci", List.of(put("db", "host2"), put("web", "host9"))));
+    assertThat(log.state.workloadRoots()).containsExactly(root);
+    log.done(put("db", "host2"));
+    assertThat(log.state.workloadRoots()).isEmpty();
   }
 
   @Test

@@ -15,6 +15,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,10 +29,14 @@ final class CertificateRenewalTest {
   private FleetRun run;
 
   private void start(String faults, String steps) {
+    start("3", faults, steps);
+  }
+
+  private void start(String hosts, String faults, String steps) {
     String text =
         """
         duration: 100s
-        hosts: 3
+        hosts: %s
         workload:
           - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
           - {at: 6s, attach: {network: blue, labels: {app: db}}}
@@ -38,7 +44,7 @@ final class CertificateRenewalTest {
           %s
         faults: [%s]
         """
-            .formatted(steps, faults);
+            .formatted(hosts, steps, faults);
     RunObserver observer =
         new RunObserver() {
           @Override
@@ -111,6 +117,20 @@ final class CertificateRenewalTest {
         "- {at: 8s, attach: {network: blue, labels: {app: report}}}\n  - {at: 20s, declareIdentity: {name: db, network: blue, select: {app: report}, hosts: [1, 3], lifetime: 60s}}");
     Grants before = at(15, 3).grants().orElseThrow();
     assertThat(at(25, 3).grants().orElseThrow().svids()).hasSize(1).isNotEqualTo(before.svids());
+  }
+
+  @Test
+  void aWorkerGetsOneCertificateASecondAfterABurst() {
+    String step =
+        "- {at: 12s, declareIdentity: {name: n%d, network: blue, select: {app: late}, hosts: [1, 3], lifetime: 1h}}\n  ";
+    start(
+        "[h1, h2, {name: h3, role: worker}]",
+        "",
+        IntStream.range(0, 80).mapToObj(step::formatted).collect(Collectors.joining())
+            + "- {at: 20s, attach: {network: blue, labels: {app: late}}}");
+    assertThat(served(at(25, 1))).as("an admin").hasSize(81);
+    assertThat(served(at(25, 3))).hasSizeBetween(64, 70);
+    assertThat(served(at(99, 3))).hasSize(81);
   }
 
   @Test

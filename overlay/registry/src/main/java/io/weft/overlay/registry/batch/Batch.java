@@ -138,7 +138,7 @@ public record Batch(String owner, List<RegistryCommand> steps) implements Regist
         Verb put = data.dns.containsKey(set.id()) ? Verb.UPDATE : Verb.CREATE;
         yield new Target(action == ChangeDns.Action.REMOVE ? Verb.REMOVE : put, set.id());
       }
-      case IdentityCommands.PutIdentity(WorkloadIdentity identity) ->
+      case IdentityCommands.PutIdentity(WorkloadIdentity identity, _) ->
           new Target(
               data.identities.containsKey(identity.name()) ? Verb.UPDATE : Verb.CREATE,
               identity.id());

@@ -17,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityCommands {
   private IdentityCommands() {}
 
-  /** Declares or replaces an identity, and pins the names of its hosts. */
-  public record PutIdentity(WorkloadIdentity identity) implements RegistryCommand {
+  /** Declares an identity and pins the names of its hosts. Only {@code replace} changes one. */
+  public record PutIdentity(WorkloadIdentity identity, boolean replace) implements RegistryCommand {
+    public PutIdentity(WorkloadIdentity identity) {
+      this(identity, true);
+    }
+
     @Override
     public Capability requirement() {
       return Capability.WORKLOAD_IDENTITIES;
@@ -31,12 +35,12 @@ public final class IdentityCommands {
 
     @Override
     public CommandResult apply(RegistryData data) {
-      return IdentityRules.put(data, identity);
+      return IdentityRules.put(data, identity, replace);
     }
 
     @Override
     public void encode(Command.Builder envelope) {
-      envelope.setPutIdentity(IdentityCodec.encode(identity));
+      envelope.setPutIdentity(IdentityCodec.encode(identity).toBuilder().setCreate(!replace));
     }
 
     @Override
@@ -103,7 +107,10 @@ public final class IdentityCommands {
   public static @Nullable RegistryCommand decode(Command envelope)
       throws MalformedRegistryException {
     return switch (envelope.getBodyCase()) {
-      case PUT_IDENTITY -> new PutIdentity(IdentityCodec.decode(envelope.getPutIdentity()));
+      case PUT_IDENTITY ->
+          new PutIdentity(
+              IdentityCodec.decode(envelope.getPutIdentity()),
+              !envelope.getPutIdentity().getCreate());
       case REMOVE_IDENTITY -> new RemoveIdentity(envelope.getRemoveIdentity().getName());
       case PUBLISH_WORKLOAD_ROOT ->
           new PublishRoot(IdentityCodec.decode(envelope.getPublishWorkloadRoot()));

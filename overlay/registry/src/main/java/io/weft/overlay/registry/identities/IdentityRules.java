@@ -35,7 +35,7 @@ public final class IdentityRules {
 
   private IdentityRules() {}
 
-  static CommandResult put(RegistryData data, WorkloadIdentity identity) {
+  static CommandResult put(RegistryData data, WorkloadIdentity identity, boolean replace) {
     Network network = data.networks.named(identity.network());
     if (network == null) {
       return Refusals.noNetwork(identity.network());
@@ -45,6 +45,11 @@ public final class IdentityRules {
           "a pool has no interfaces of Weft's; use an overlay or internal network");
     }
     WorkloadIdentity old = data.identities.get(identity.name());
+    if (old != null && !replace) {
+      return new Refused(
+          RefusalCode.EXISTS,
+          "identity '%s' exists; add --replace to change it".formatted(identity.name()));
+    }
     if (old == null && data.identities.size() >= RegistryLimits.MAX_IDENTITIES) {
       return new Refused(
           RefusalCode.LIMIT,
