@@ -44,7 +44,7 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
   static Demand of(
       RegistryView registry, NodeId self, List<Service> services, Collection<LocalEndpoint> local) {
     Map<String, List<WorkloadIdentity>> byNetwork = new TreeMap<>();
-    SortedMap<String, List<String>> namesByIdentity = new TreeMap<>();
+    Map<String, List<String>> namesByIdentity = new TreeMap<>();
     for (WorkloadIdentity identity : registry.identities().values()) {
       byNetwork.computeIfAbsent(identity.network(), _ -> new ArrayList<>()).add(identity);
       if (identity.permits(registry, self)) {

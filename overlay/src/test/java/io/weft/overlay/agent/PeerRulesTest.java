@@ -65,6 +65,7 @@ class PeerRulesTest {
           BodyCase.FEED,
           BodyCase.FEED_REQUEST,
           RpcTopic.EXPLAIN,
+          RpcTopic.SIGN_SVID,
           RpcTopic.CONFIRM_OWNERS);
 
   private static final Set<Enum<?>> OPEN =
