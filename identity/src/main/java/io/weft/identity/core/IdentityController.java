@@ -304,7 +304,7 @@ public final class IdentityController implements Controller {
     }
   }
 
-  private Grants.Endpoint grant(Demand.Claim claim, SortedMap<String, Grants.Svid> svids) {
+  private Grants.Endpoint grant(Demand.Claim claim, Map<String, Grants.Svid> svids) {
     LocalEndpoint endpoint = claim.endpoint();
     Grants.Endpoint before = grants == null ? null : grants.endpoints().get(endpoint.record().id());
     List<String> served =

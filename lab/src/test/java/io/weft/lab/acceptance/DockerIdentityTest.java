@@ -217,10 +217,10 @@ final class DockerIdentityTest {
   @Test
   @Tag("slow")
   @Order(Integer.MAX_VALUE)
-  void aRevokedHostDeletesItsKeys() {
+  void aHostThatLeavesDeletesItsKeys() {
     String keys = "grep -rls 'PRIVATE KEY' " + FILES + " | wc -l";
     assertThat(worker.sh(keys)).isNotEqualTo("0");
-    admin.sh("weft node revoke h2");
+    worker.sh("weft leave");
     awaitOutput(worker, keys, "0");
   }
 
