@@ -8,6 +8,7 @@ import io.weft.node.api.view.PolicyView;
 import io.weft.node.input.PolicyViews;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -31,9 +32,17 @@ class WireTest {
 
   @Test
   void everyRecordHasTheKeysOfItsReleasedCounterpart() throws ClassNotFoundException {
+    Map<String, String> otherNames =
+        Map.of(
+            "NetworkDetails",
+            "NetworkView",
+            "NetworkList",
+            "NetworksView",
+            "NetworkCreation",
+            "CreateNetworkRequest");
     for (Class<?> wire : Wire.class.getClasses()) {
-      Class<?> released =
-          Class.forName(PolicyView.class.getPackageName() + "." + wire.getSimpleName());
+      String name = otherNames.getOrDefault(wire.getSimpleName(), wire.getSimpleName());
+      Class<?> released = Class.forName(PolicyView.class.getPackageName() + "." + name);
       assertThat(keys(wire)).startsWith(keys(released));
     }
   }

@@ -3,10 +3,10 @@ package io.weft.node.resource.networks;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.NetworkCreation;
-import io.weft.node.api.internal.NetworkDetails;
-import io.weft.node.api.internal.NetworkList;
 import io.weft.node.api.internal.NetworkUpdate;
+import io.weft.node.api.internal.Wire.NetworkCreation;
+import io.weft.node.api.internal.Wire.NetworkDetails;
+import io.weft.node.api.internal.Wire.NetworkList;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.config.HostNetwork;
@@ -29,6 +29,7 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ public final class NetworkResource {
         calls.peers(
             core ->
                 core.registry().networks().stream()
-                    .map(network -> details(core, network))
+                    .map(network -> details(network, core.networkMtu(network)))
                     .toList()),
         freshness.stale(),
         freshness.ageSeconds());
@@ -81,8 +82,12 @@ public final class NetworkResource {
                         request.egressBandwidth())));
     return calls
         .submit(prepare(command, null))
-        .thenApply(this::detailsOf)
-        .thenCompose(created -> mirrored(created.view()).thenApply(_ -> created));
+        .thenApply(NetworkResource::networkOf)
+        .thenCompose(
+            created -> {
+              int mtu = tunnelMtu(created);
+              return mirrored(view(created, mtu)).thenApply(_ -> details(created, mtu));
+            });
   }
 
   /**
@@ -129,7 +134,11 @@ public final class NetworkResource {
   /** Waits until this host's runtimes have this network, and so all earlier ones. */
   public void awaitMirror(String name) {
     calls
-        .peers(core -> core.registry().network(name).map(network -> view(core, network)))
+        .peers(
+            core ->
+                core.registry()
+                    .network(name)
+                    .map(network -> view(network, core.networkMtu(network))))
         .ifPresent(network -> mirrored(network).join());
   }
 
@@ -158,7 +167,7 @@ public final class NetworkResource {
       NetworkSettings changes = current.with(settings).settings().changesFrom(current.settings());
       settings = settings.without(setting -> costly.contains(setting) && !changes.states(setting));
       if (settings.stated().isEmpty()) {
-        return details(current);
+        return details(current, tunnelMtu(current));
       }
     }
     if (settings.states(NetworkSetting.KIND)) {
@@ -169,7 +178,8 @@ public final class NetworkResource {
     if (settings.states(NetworkSetting.KIND)) {
       afterKindChange(name);
     }
-    return detailsOf(answer);
+    Network updated = networkOf(answer);
+    return details(updated, tunnelMtu(updated));
   }
 
   /** Throws if the network is in use, because endpoints keep the routes that they started with. */
@@ -221,42 +231,45 @@ public final class NetworkResource {
     }
   }
 
-  private NetworkDetails detailsOf(CommandResult.Answer answer) {
+  private static Network networkOf(CommandResult.Answer answer) {
     if (answer instanceof CommandResult.NetworkAnswer network) {
-      return details(network.network());
+      return network.network();
     }
     throw new IllegalStateException("unexpected registry response: expected a network");
   }
 
-  private NetworkDetails details(Network network) {
-    return calls.peers(core -> details(core, network));
+  private int tunnelMtu(Network network) {
+    return calls.peers(core -> core.networkMtu(network));
   }
 
-  private static NetworkDetails details(PeerQueries core, Network network) {
-    var limits = BandwidthOptions.of(network.bandwidth()).texts();
-    return NetworkDetails.of(
-        view(core, network),
-        network.kind() == NetworkKind.POOL ? null : network.dockerInterfaces().text(),
+  private static NetworkDetails details(Network n, int tunnelMtu) {
+    var limits = BandwidthOptions.of(n.bandwidth()).texts();
+    return new NetworkDetails(
+        n.name(),
+        n.id(),
+        n.vni(),
+        n.subnet().toString(),
+        Objects.toString(n.subnet6(), null),
+        Math.min(n.mtu(), tunnelMtu),
+        n.hostBlockLength(),
+        Objects.toString(n.reserved(), null),
+        n.kind().text(),
+        n.labelServices(),
+        n.kind() == NetworkKind.POOL ? null : n.dockerInterfaces().text(),
         limits.get(BandwidthOptions.INGRESS),
         limits.get(BandwidthOptions.EGRESS));
   }
 
-  private static NetworkView view(PeerQueries core, Network network) {
-    return view(network, core.networkMtu(network));
-  }
-
   public static NetworkView view(Network n, int tunnelMtu) {
-    IpPrefix subnet6 = n.subnet6();
-    IpPrefix reserved = n.reserved();
     return new NetworkView(
         n.name(),
         n.id(),
         n.vni(),
         n.subnet().toString(),
-        subnet6 == null ? null : subnet6.toString(),
+        Objects.toString(n.subnet6(), null),
         Math.min(n.mtu(), tunnelMtu),
         n.hostBlockLength(),
-        reserved == null ? null : reserved.toString(),
+        Objects.toString(n.reserved(), null),
         n.kind().text(),
         n.labelServices());
   }
@@ -272,6 +285,7 @@ public final class NetworkResource {
     return calls
         .<String>ask(reply -> new NetworkUseController.RequireUnused(network, force, reply))
         .thenCompose(name -> calls.submit(new NetworkCommands.RemoveNetwork(name)))
-        .thenApply(answer -> detailsOf(answer).view());
+        .thenApply(NetworkResource::networkOf)
+        .thenApply(removed -> view(removed, tunnelMtu(removed)));
   }
 }

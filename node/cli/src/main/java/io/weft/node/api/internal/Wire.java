@@ -18,12 +18,58 @@ import org.jspecify.annotations.Nullable;
 /**
  * The full JSON form of the views that have gained keys since their release, and of the views that
  * contain them. A released record cannot gain a component, because record patterns would stop
- * compiling. The agent and the CLI therefore exchange these records. Each has the name of its
- * counterpart in {@code api.view}, which documents the shared keys, so that the OpenAPI schemas
- * keep their names.
+ * compiling. The agent and the CLI therefore exchange these records. Their counterparts in {@code
+ * api.view} document the shared keys. A record's name is the name of its OpenAPI schema, so it must
+ * not change. Except for the network records, it is also the name of the counterpart.
  */
 public final class Wire {
   private Wire() {}
+
+  /**
+   * Extends {@link NetworkView}. Adds {@code dockerInterfaces}: "hidden", "one", "two" or "auto";
+   * null for a pool, and from agents before 0.5.0. Adds each endpoint's default bandwidth limits,
+   * such as "10mbit"; null if unlimited.
+   */
+  public record NetworkDetails(
+      String name,
+      String id,
+      int vni,
+      @Nullable String subnet,
+      @Nullable String subnet6,
+      int mtu,
+      int hostBlock,
+      @Nullable String reserved,
+      String kind,
+      boolean labelServices,
+      @Nullable String dockerInterfaces,
+      @Nullable String ingressBandwidth,
+      @Nullable String egressBandwidth) {
+    /** Older agents send no kind. */
+    public NetworkDetails {
+      kind = Objects.requireNonNullElse(kind, "overlay");
+    }
+  }
+
+  public record NetworkList(List<NetworkDetails> networks, boolean stale, long ageSeconds)
+      implements RegistryRead {}
+
+  /**
+   * Extends {@code CreateNetworkRequest} with the keys that {@link NetworkDetails} adds. Null
+   * values are omitted, because older agents reject unknown keys.
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record NetworkCreation(
+      String name,
+      @Nullable String subnet,
+      @Nullable String subnet6,
+      @Nullable Integer vni,
+      @Nullable Integer mtu,
+      @Nullable Integer hostBlock,
+      @Nullable String reserved,
+      @Nullable String kind,
+      @Nullable String dockerInterfaces,
+      @Nullable String ingressBandwidth,
+      @Nullable String egressBandwidth) {}
 
   /**
    * Adds {@code reject}: true if denied outbound connections fail at once. Adds {@code

@@ -2,9 +2,9 @@ package io.weft.node.cli.common;
 
 import io.weft.node.api.internal.DnsRecordView;
 import io.weft.node.api.internal.IdentityView;
-import io.weft.node.api.internal.NetworkDetails;
 import io.weft.node.api.internal.RouteView;
 import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.internal.Wire.NetworkDetails;
 import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.EventView;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.internal.Wire.NetworkCreation;
 import io.weft.node.input.InputFiles;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.input.Literals;
@@ -38,7 +38,7 @@ final class FlannelFile {
    *
    * @param notes receives a line for each kind of setting that is not imported
    */
-  static CreateNetworkRequest read(Path file, CreateNetworkRequest flags, Consumer<String> notes) {
+  static NetworkCreation read(Path file, NetworkCreation flags, Consumer<String> notes) {
     FlannelFile flannel = new FlannelFile(file);
     try {
       flannel.flatten(
@@ -50,7 +50,7 @@ final class FlannelFile {
       int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
       throw flannel.invalid("invalid JSON on line " + line + "; expected Flannel's net-conf.json");
     }
-    CreateNetworkRequest request = flannel.request(flags);
+    NetworkCreation request = flannel.request(flags);
     flannel.reportUnused(notes);
     return request;
   }
@@ -67,7 +67,7 @@ final class FlannelFile {
     }
   }
 
-  private CreateNetworkRequest request(CreateNetworkRequest flags) {
+  private NetworkCreation request(NetworkCreation flags) {
     if (!enabled("EnableIPv4", true)) {
       throw invalid("EnableIPv4 is false, but a Weft network needs an IPv4 subnet");
     }
@@ -78,7 +78,7 @@ final class FlannelFile {
         Objects.requireNonNullElse(
             number("SubnetLen"), Math.max(DEFAULT_SUBNET_LENGTH, subnet.length() + 2));
     Integer vni = number("Backend.VNI");
-    return new CreateNetworkRequest(
+    return new NetworkCreation(
         flags.name(),
         Objects.requireNonNullElse(flags.subnet(), subnet.toString()),
         flags.subnet6() != null ? flags.subnet6() : subnet6,
@@ -86,7 +86,10 @@ final class FlannelFile {
         flags.mtu(),
         Objects.requireNonNullElse(flags.hostBlock(), block),
         flags.reserved(),
-        flags.kind());
+        flags.kind(),
+        flags.dockerInterfaces(),
+        flags.ingressBandwidth(),
+        flags.egressBandwidth());
   }
 
   private void reportUnused(Consumer<String> notes) {

@@ -3,10 +3,9 @@ package io.weft.node.cli.networks;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.NetworkCreation;
-import io.weft.node.api.internal.NetworkDetails;
 import io.weft.node.api.internal.NetworkUpdate;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.internal.Wire.NetworkCreation;
+import io.weft.node.api.internal.Wire.NetworkDetails;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
@@ -122,8 +121,19 @@ public final class NetworkCommand extends CommandGroup {
         throw new ApiException(ErrorKind.USAGE, "--internal and --pool are mutually exclusive");
       }
       String kind = internal ? "internal" : pool ? "pool" : null;
-      CreateNetworkRequest request =
-          new CreateNetworkRequest(name, subnet, subnet6, vni, mtu, hostBlock, reserved, kind);
+      NetworkCreation flags =
+          new NetworkCreation(
+              name,
+              subnet,
+              subnet6,
+              vni,
+              mtu,
+              hostBlock,
+              reserved,
+              kind,
+              dockerInterfaces,
+              limits.ingress,
+              limits.egress);
       if (labelServices
           && (pool || !Capability.LABEL_GROUPS.availableAt(client.status().featureLevel()))) {
         throw new ApiException(
@@ -131,11 +141,7 @@ public final class NetworkCommand extends CommandGroup {
             "--label-services requires feature level 3 and a network that is not a pool");
       }
       NetworkCreation creation =
-          NetworkCreation.of(
-              flannel == null ? request : FlannelFile.read(flannel, request, this::note),
-              dockerInterfaces,
-              limits.ingress,
-              limits.egress);
+          flannel == null ? flags : FlannelFile.read(flannel, flags, this::note);
       NetworkDetails created = client.call("POST", "/v1/networks", creation, NetworkDetails.class);
       return labelServices
           ? update(client, name, new NetworkUpdate(true, null, null, null, null))
@@ -144,7 +150,7 @@ public final class NetworkCommand extends CommandGroup {
 
     @Override
     protected String text(NetworkDetails network) {
-      return NetworksCommand.table(List.of(network.view()));
+      return NetworksCommand.table(List.of(network));
     }
   }
 

@@ -1,9 +1,8 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.NetworkDetails;
-import io.weft.node.api.internal.NetworkList;
-import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.internal.Wire.NetworkDetails;
+import io.weft.node.api.internal.Wire.NetworkList;
 import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
@@ -26,13 +25,13 @@ public final class NetworksCommand extends RegistryCall<NetworkList> {
 
   @Override
   protected String text(NetworkList answer) {
-    return table(answer.networks().stream().map(NetworkDetails::view).toList());
+    return table(answer.networks());
   }
 
-  public static String table(List<NetworkView> networks) {
+  public static String table(List<NetworkDetails> networks) {
     Table table =
         new Table("NAME", "VNI", "SUBNET", "SUBNET6", "MTU", "HOST-BLOCK", "RESERVED", "KIND");
-    for (NetworkView n : networks) {
+    for (NetworkDetails n : networks) {
       table.row(
           n.name(),
           n.vni(),
