@@ -10,8 +10,6 @@ import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.EndpointController;
-import io.weft.overlay.endpoint.EndpointRequest;
-import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.GatewayRole;
 import io.weft.overlay.records.GatewayRole.Advertisement;
 import io.weft.overlay.registry.DeclaredRoute;
@@ -19,31 +17,23 @@ import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
-import io.weft.overlay.request.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Advertises the routes that the registry declares for this host. */
 public final class DeclaredRouteController implements Controller {
-  private static final long RETRY_MILLIS = 5_000;
-
   private final HostContext context;
   private final RegistryReplica replica;
-  private final EndpointController local;
-  private final Set<String> pending = new TreeSet<>();
-  private final Map<String, String> failures = new TreeMap<>();
+  private final GatewayChanges gateways;
   private PersistentMap<ResourceId, DeclaredRoute> seen = PersistentMap.empty();
-  private long dueNanos = Long.MAX_VALUE;
 
   public DeclaredRouteController(ClusterContext cluster, EndpointController local) {
     context = cluster.context();
     replica = cluster.replica();
-    this.local = local;
+    gateways = new GatewayChanges(context, local);
   }
 
   @Override
@@ -52,19 +42,19 @@ public final class DeclaredRouteController implements Controller {
         Signal.RegistryUpdated.class,
         signal -> {
           if (signal.update().reset() || !seen.equals(replica.view().routes())) {
-            dueNanos = context.now();
+            gateways.scheduleNow();
           }
         });
   }
 
   @Override
   public void start() {
-    dueNanos = context.now();
+    gateways.scheduleNow();
   }
 
   @Override
   public void runDue() {
-    if (dueNanos > context.now()) {
+    if (gateways.dueNanos() > context.now()) {
       return;
     }
     RegistryView registry = replica.view();
@@ -75,10 +65,8 @@ public final class DeclaredRouteController implements Controller {
           .computeIfAbsent(route.network(), _ -> new ArrayList<>())
           .add(Advertisement.declared(route.subnet(), route.metric(), route.masquerade()));
     }
-    failures.keySet().retainAll(wanted.keySet());
-    // Repeats, because a host that loses its lease also loses its gateway.
-    dueNanos =
-        wanted.isEmpty() && pending.isEmpty() ? Long.MAX_VALUE : context.inMillis(RETRY_MILLIS);
+    gateways.retainFailures(wanted.keySet());
+    gateways.scheduleNext(!wanted.isEmpty());
     registry
         .networks()
         .forEach(network -> reconcile(network, wanted.getOrDefault(network.name(), List.of())));
@@ -93,30 +81,11 @@ public final class DeclaredRouteController implements Controller {
   }
 
   private void reconcile(Network network, List<Advertisement> wanted) {
-    GatewayRole current =
-        local
-            .of(Owner.gateway(network.id()))
-            .map(e -> e.record().gateway())
-            .orElse(GatewayRole.UNUSED);
+    GatewayRole current = gateways.role(network);
     if (merge(current, wanted).equals(current)) {
-      failures.remove(network.name());
-    } else if (pending.add(network.id())) {
-      String id = "%016x%016x".formatted(context.random.nextLong(), context.random.nextLong());
-      local.handle(
-          new EndpointRequest.SetGateway(
-              id,
-              network,
-              role -> merge(role, wanted),
-              Reply.of(
-                  _ -> {
-                    pending.remove(network.id());
-                    failures.remove(network.name());
-                  },
-                  refusal -> {
-                    pending.remove(network.id());
-                    failures.put(network.name(), refusal.message());
-                    dueNanos = context.inMillis(RETRY_MILLIS);
-                  })));
+      gateways.clearFailure(network);
+    } else {
+      gateways.request(network, role -> merge(role, wanted));
     }
   }
 
@@ -140,12 +109,12 @@ public final class DeclaredRouteController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return dueNanos;
+    return gateways.dueNanos();
   }
 
   @Override
   public void problems(Consumer<Problem> report) {
-    failures.forEach(
+    gateways.forEachFailure(
         (network, cause) ->
             report.accept(
                 Problem.warn(
