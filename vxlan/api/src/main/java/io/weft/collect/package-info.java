@@ -1,4 +1,4 @@
-/** Immutable snapshots that are cheap to update and to compare. */
+/** General-purpose collections. */
 @NullMarked
 package io.weft.collect;
 

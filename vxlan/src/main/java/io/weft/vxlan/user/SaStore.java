@@ -1,5 +1,6 @@
 package io.weft.vxlan.user;
 
+import io.weft.collect.BoundedMap;
 import io.weft.linux.ip.AddressOrder;
 import io.weft.vxlan.desired.DesiredTunnel;
 import io.weft.vxlan.desired.SecurityAssociation;
@@ -18,7 +19,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,8 +49,9 @@ final class SaStore {
 
   private final AeadProvider crypto;
   private final Steering steering;
-  private final Map<ByteBuffer, AtomicLong> counters = lruMap();
-  private final Map<ByteBuffer, Window> windows = lruMap();
+  private final Map<ByteBuffer, AtomicLong> counters =
+      BoundedMap.inAccessOrder(MAX_REMEMBERED_KEYS);
+  private final Map<ByteBuffer, Window> windows = BoundedMap.inAccessOrder(MAX_REMEMBERED_KEYS);
   private final SortedMap<InetAddress, Peer> peers = new TreeMap<>(AddressOrder.BY_OCTETS);
   private Map<Integer, Owned<InboundSa>> inbound = Map.of();
   private Map<InetAddress, Owned<OutboundSa>> outbound = Map.of();
@@ -58,17 +59,6 @@ final class SaStore {
   SaStore(AeadProvider crypto, Steering steering) {
     this.steering = steering;
     this.crypto = crypto;
-  }
-
-  private static <T> Map<ByteBuffer, T> lruMap() {
-    return new LinkedHashMap<>(64, 0.75f, true) {
-      private static final long serialVersionUID = 1L;
-
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<ByteBuffer, T> eldest) {
-        return size() > MAX_REMEMBERED_KEYS;
-      }
-    };
   }
 
   synchronized Map<InetAddress, Encryptor.PeerStats> stats() {

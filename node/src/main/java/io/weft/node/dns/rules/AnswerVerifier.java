@@ -1,13 +1,14 @@
 package io.weft.node.dns.rules;
 
+import io.weft.collect.BoundedMap;
 import io.weft.node.dns.upstream.Failover;
 import io.weft.node.dns.upstream.Transport;
 import io.weft.node.dns.wire.Answer;
 import io.weft.node.dns.wire.Query;
 import io.weft.node.dns.wire.Response;
 import io.weft.vxlan.desired.DomainPeer;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -35,7 +36,7 @@ public final class AnswerVerifier {
 
   private final Transport transport;
   private final DomainGate gate;
-  private final LinkedHashMap<Question, Verified> recent = new LinkedHashMap<>();
+  private final SequencedMap<Question, Verified> recent = BoundedMap.inInsertionOrder(MAX_RECENT);
 
   public AnswerVerifier(Transport transport, DomainGate gate) {
     // A server that the host cannot reach must not use up the quota of the client's own queries.
@@ -94,8 +95,5 @@ public final class AnswerVerifier {
 
   private void remember(Question question, Answer answer) {
     recent.putLast(question, new Verified(answer, transport.nanoTime()));
-    if (recent.size() > MAX_RECENT) {
-      recent.pollFirstEntry();
-    }
   }
 }

@@ -1,19 +1,17 @@
 package io.weft.node.dns.rules;
 
-import java.util.LinkedHashMap;
+import io.weft.collect.BoundedMap;
 import java.util.List;
+import java.util.SequencedMap;
 
 /** The name that last led to each CNAME target, for clients that follow a chain themselves. */
 final class Origins {
   private static final int MAX_TARGETS = 256;
 
-  private final LinkedHashMap<String, String> byTarget = new LinkedHashMap<>();
+  private final SequencedMap<String, String> byTarget = BoundedMap.inInsertionOrder(MAX_TARGETS);
 
   void add(String name, List<String> targets) {
     targets.forEach(target -> byTarget.putLast(target, name));
-    while (byTarget.size() > MAX_TARGETS) {
-      byTarget.pollFirstEntry();
-    }
   }
 
   /** The name itself if nothing led to it. */

@@ -1,5 +1,6 @@
 package io.weft.node.resource.flows;
 
+import io.weft.collect.BoundedMap;
 import io.weft.hostnet.flow.FlowSample;
 import io.weft.vxlan.desired.DomainPeer;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ final class ResolvedNames {
   /** Both maps hold expiry times. */
   private record Site(SequencedMap<String, Long> names, SequencedMap<FlowSample, Long> samples) {
     Site() {
-      this(LinkedHashMap.newLinkedHashMap(1), LinkedHashMap.newLinkedHashMap(1));
+      this(BoundedMap.inInsertionOrder(MAX_PER_ADDRESS), BoundedMap.inInsertionOrder(MAX_SAMPLES));
     }
   }
 
@@ -66,9 +67,6 @@ final class ResolvedNames {
         site.samples().values().removeIf(expiry -> expiry < nowMillis);
         renamed.addAll(site.samples().keySet());
       }
-      if (site.names().size() > MAX_PER_ADDRESS) {
-        site.names().pollFirstEntry();
-      }
       count(client, site.names().size() - before);
       if (client.names > MAX_PER_ENDPOINT) {
         evict(client);
@@ -98,9 +96,6 @@ final class ResolvedNames {
     if (client != null && site != null && sample.denied() == null) {
       client.sites.putLast(sample.destination(), site);
       site.samples().putLast(sample, nowMillis + RECENT_MILLIS);
-      if (site.samples().size() > MAX_SAMPLES) {
-        site.samples().pollFirstEntry();
-      }
     }
   }
 

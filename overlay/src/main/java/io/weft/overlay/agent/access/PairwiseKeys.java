@@ -1,17 +1,19 @@
 package io.weft.overlay.agent.access;
 
+import io.weft.collect.BoundedMap;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.PairwiseMac;
 import io.weft.security.keyring.GossipKeyring;
 import java.security.GeneralSecurityException;
-import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The most recently used pairwise keys, for gossip and path probes. */
 public final class PairwiseKeys {
   private final HostContext context;
-  private final LinkedHashMap<NodeId, PairwiseMac> macs = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<NodeId, PairwiseMac> macs =
+      BoundedMap.inAccessOrder(GossipKeyring.MAX_CACHED_SENDERS);
 
   PairwiseKeys(HostContext context) {
     this.context = context;
@@ -34,9 +36,6 @@ public final class PairwiseKeys {
     } catch (GeneralSecurityException _) {
       context.reject("MALFORMED_PUBLIC_KEY");
       return null;
-    }
-    if (macs.size() > GossipKeyring.MAX_CACHED_SENDERS) {
-      macs.pollFirstEntry();
     }
     return macs.get(peer);
   }

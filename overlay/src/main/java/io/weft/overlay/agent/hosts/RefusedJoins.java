@@ -1,9 +1,10 @@
 package io.weft.overlay.agent.hosts;
 
+import io.weft.collect.BoundedMap;
 import io.weft.overlay.agent.control.HostContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Rate-limits failed joins per source, since each can cost a registry entry. */
 public final class RefusedJoins {
@@ -18,7 +19,7 @@ public final class RefusedJoins {
   private static final int MAX_SOURCE_CHARS = 64;
 
   private final HostContext context;
-  private final LinkedHashMap<String, Deque<Long>> bySource = new LinkedHashMap<>();
+  private final Map<String, Deque<Long>> bySource = BoundedMap.inInsertionOrder(MAX_SOURCES);
 
   public RefusedJoins(HostContext context) {
     this.context = context;
@@ -35,9 +36,6 @@ public final class RefusedJoins {
       times.removeFirst();
     }
     bySource.put(source, times);
-    if (bySource.size() > MAX_SOURCES) {
-      bySource.remove(bySource.firstEntry().getKey());
-    }
   }
 
   public boolean tooMany(String from) {

@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.paths;
 
+import io.weft.collect.BoundedMap;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.paths.proto.CircuitSetup;
 import io.weft.security.identity.NodeId;
@@ -55,7 +56,7 @@ final class Circuits {
      * The next hop for each SPI. A restarted origin cannot list its inherited SPI, so a new route
      * does not know it.
      */
-    final SequencedMap<Integer, Neighbour> nextHops = new LinkedHashMap<>();
+    final SequencedMap<Integer, Neighbour> nextHops = BoundedMap.inInsertionOrder(MAX_SPIS);
 
     CircuitSetup setup = CircuitSetup.getDefaultInstance();
     Set<RelayEntry> entries = Set.of();
@@ -102,9 +103,6 @@ final class Circuits {
     }
     circuit.nextHops.replaceAll((_, hop) -> hop.id().equals(to.id()) ? to : hop);
     setup.getSpiList().forEach(spi -> circuit.nextHops.putLast(spi, to));
-    while (circuit.nextHops.size() > MAX_SPIS) {
-      circuit.nextHops.pollFirstEntry();
-    }
     Set<RelayEntry> entries = entriesOf(circuit);
     if (!entries.equals(circuit.entries) || !unplanned.isEmpty()) {
       circuit.entries = entries;

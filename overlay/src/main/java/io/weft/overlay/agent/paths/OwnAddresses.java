@@ -1,10 +1,11 @@
 package io.weft.overlay.agent.paths;
 
+import io.weft.collect.BoundedMap;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.paths.proto.CandidateOffer;
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 
 /** The addresses at which peers may reach this host's ESP socket, besides the advertised one. */
 final class OwnAddresses {
@@ -15,7 +16,8 @@ final class OwnAddresses {
   private final HostContext context;
 
   /** This host's addresses as peers observed them, with their expiry times, oldest first. */
-  private final LinkedHashMap<PeerAddress, Long> observed = new LinkedHashMap<>();
+  private final SequencedMap<PeerAddress, Long> observed =
+      BoundedMap.inInsertionOrder(MAX_OBSERVED);
 
   private PeerAddress bound;
   private long revision;
@@ -48,9 +50,6 @@ final class OwnAddresses {
       revision++;
     }
     observed.putLast(address, context.inMillis(LIFETIME_MILLIS));
-    if (observed.size() > MAX_OBSERVED) {
-      observed.pollFirstEntry();
-    }
   }
 
   /** Increases whenever there is a new address to offer. */

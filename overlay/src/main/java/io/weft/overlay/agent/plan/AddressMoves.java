@@ -1,5 +1,6 @@
 package io.weft.overlay.agent.plan;
 
+import io.weft.collect.BoundedMap;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.endpoint.EndpointController;
@@ -10,7 +11,6 @@ import io.weft.overlay.planner.PlacedEndpoint;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ final class AddressMoves {
 
   private final HostContext context;
   private final EndpointController local;
-  private final LinkedHashMap<Address, MacAddress> formerMacs = new LinkedHashMap<>();
+  private final Map<Address, MacAddress> formerMacs = BoundedMap.inInsertionOrder(MAX_REMEMBERED);
   private final Deque<Move> moves = new ArrayDeque<>();
   private Map<String, NetworkEndpoints> networks = Map.of();
 
@@ -62,9 +62,6 @@ final class AddressMoves {
     }
     if (now == null) {
       formerMacs.put(address, former);
-      if (formerMacs.size() > MAX_REMEMBERED) {
-        formerMacs.pollFirstEntry();
-      }
     } else if (!former.equals(now.endpoint().mac())) {
       moves.add(new Move(address, context.planVersion()));
     }

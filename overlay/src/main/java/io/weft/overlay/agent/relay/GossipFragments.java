@@ -1,12 +1,13 @@
 package io.weft.overlay.agent.relay;
 
 import com.google.protobuf.ByteString;
+import io.weft.collect.BoundedMap;
 import io.weft.gossip.transport.Transport;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.proto.RelayPacket;
 import io.weft.overlay.agent.proto.RelayPacket.PacketType;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Halves a datagram that would exceed the byte budget with its route, as a hop may use UDP. */
@@ -14,7 +15,7 @@ final class GossipFragments {
   private static final int MAX_INCOMPLETE = 64;
 
   private final HostContext context;
-  private final LinkedHashMap<Long, RelayPacket> incomplete = new LinkedHashMap<>();
+  private final Map<Long, RelayPacket> incomplete = BoundedMap.inInsertionOrder(MAX_INCOMPLETE);
 
   GossipFragments(HostContext context) {
     this.context = context;
@@ -48,9 +49,6 @@ final class GossipFragments {
               : packet.getPayload().concat(other.getPayload()));
     }
     incomplete.put(packet.getId(), packet);
-    if (incomplete.size() > MAX_INCOMPLETE) {
-      incomplete.pollFirstEntry();
-    }
     return Optional.empty();
   }
 }

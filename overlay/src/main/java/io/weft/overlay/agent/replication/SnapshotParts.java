@@ -1,9 +1,10 @@
 package io.weft.overlay.agent.replication;
 
 import com.google.protobuf.ByteString;
+import io.weft.collect.BoundedMap;
 import io.weft.overlay.agent.proto.StateSnapshot;
 import java.io.ByteArrayOutputStream;
-import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class SnapshotParts {
 
   /** Retains the snapshots that peers are fetching, by index. The oldest is evicted first. */
   static final class Sender {
-    private final LinkedHashMap<Long, Kept> kept = new LinkedHashMap<>();
+    private final Map<Long, Kept> kept = BoundedMap.inInsertionOrder(MAX_KEPT);
 
     private record Kept(ByteString bytes, ByteString proof) {}
 
@@ -44,9 +45,6 @@ final class SnapshotParts {
             .build();
       }
       Kept now = kept.merge(index, given, (old, same) -> old.proof.isEmpty() ? same : old);
-      if (kept.size() > MAX_KEPT) {
-        kept.remove(kept.firstEntry().getKey());
-      }
       return part(index, now, 0);
     }
 

@@ -2,6 +2,7 @@ package io.weft.overlay.registry.state;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import io.weft.collect.BoundedMap;
 import io.weft.collect.PersistentMap;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
@@ -97,7 +98,8 @@ public final class RegistryData {
   public final TreeMap<String, Service> services = new TreeMap<>();
   public GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   public long tunnelEpoch;
-  public final LinkedHashMap<Blob, Blob> cachedResults = new LinkedHashMap<>();
+  public final Map<Blob, Blob> cachedResults =
+      BoundedMap.inInsertionOrder(RegistryLimits.MAX_REMEMBERED_RESULTS);
 
   public PolicyIndex policies = PolicyIndex.EMPTY;
 
@@ -212,13 +214,6 @@ public final class RegistryData {
 
   public void remember(Blob key, Blob result) {
     cachedResults.put(key, result);
-    var oldest = cachedResults.entrySet().iterator();
-    for (int extra = cachedResults.size() - RegistryLimits.MAX_REMEMBERED_RESULTS;
-        extra > 0;
-        extra--) {
-      oldest.next();
-      oldest.remove();
-    }
   }
 
   /** The leases in use by the holder, in one network or, with null, in all. */
