@@ -285,6 +285,7 @@ class ModuleRulesTest {
         "vxlan",
         "hostnet",
         "raft",
+        "identity.core",
         "node",
         "collect");
   }
