@@ -3,7 +3,7 @@ package io.weft.chaos.scenario;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
 import java.util.ArrayList;
@@ -72,22 +72,22 @@ final class FaultSchedule {
   private void begin(FaultSpec fault) {
     long end = timeline.endMillis(fault);
     List<Integer> targets =
-        FaultHosts.of(fault).stream()
-            .map(host -> host == FaultHosts.LEADER ? leader() : host)
+        fault.hosts().stream()
+            .map(host -> host == FaultSpec.LEADER ? leader() : host)
             .distinct()
             .toList();
-    switch (fault) {
-      case FaultSpec.Flap flap -> {
-        for (long at = flap.atMillis(); at < end; at += flap.periodMillis()) {
+    switch (fault.effect()) {
+      case Effect.Flap flap -> {
+        for (long at = fault.atMillis(); at < end; at += flap.periodMillis()) {
           long until = Math.min(end, at + flap.periodMillis() / 2);
           at(at, fault, () -> inject(fault, targets, until));
         }
       }
-      case FaultSpec.Upgrade _ ->
+      case Effect.Upgrade _ ->
           targets.forEach(
               host ->
                   at(
-                      fault.atMillis() + targets.indexOf(host) * FaultSpec.Upgrade.ROLLING_MILLIS,
+                      fault.atMillis() + targets.indexOf(host) * Effect.Upgrade.ROLLING_MILLIS,
                       fault,
                       () -> inject(fault, List.of(host), end)));
       default -> inject(fault, targets, end);
@@ -95,7 +95,7 @@ final class FaultSchedule {
   }
 
   private void inject(FaultSpec fault, List<Integer> targets, long untilMillis) {
-    FaultSpec aimed = FaultHosts.on(fault, targets);
+    FaultSpec aimed = fault.withHosts(targets);
     Runnable remove = network.inject(aimed).orElseGet(() -> hosts.inject(aimed));
     // Before any fault that begins at the same time.
     actions

@@ -5,7 +5,7 @@ import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.view.LeaveRequest;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,37 +44,37 @@ final class HostFaults {
 
   /** Injects a fault, and returns what removes it. As in the simulator, dead hosts are skipped. */
   Runnable inject(FaultSpec fault) {
-    List<String> named = lab.names(FaultHosts.of(fault));
+    List<String> named = lab.names(fault.hosts());
     List<String> alive = cluster.alive(named);
-    switch (fault) {
-      case FaultSpec.Crash f -> {
+    switch (fault.effect()) {
+      case Effect.Crash f -> {
         ifAny(alive, f.loseUnsynced() ? cluster::cutPower : cluster::kill);
         stopped.addAll(alive);
-        return f.forMillis() == 0 ? () -> {} : () -> restart(alive);
+        return fault.forMillis() == 0 ? () -> {} : () -> restart(alive);
       }
-      case FaultSpec.Pause _ -> {
+      case Effect.Pause _ -> {
         ifAny(alive, cluster::freeze);
         return hold(fault, hosts -> ifAny(cluster.alive(hosts), cluster::thaw));
       }
-      case FaultSpec.FullDisk _ -> {
+      case Effect.FullDisk _ -> {
         alive.forEach(host -> cluster.fillDisk(host, true));
         return hold(fault, this::freeDisks);
       }
-      case FaultSpec.ClockJump f ->
+      case Effect.ClockJump f ->
           named.forEach(
               host ->
                   cluster.putClocksOff(
                       List.of(host), clockOffsets.merge(host, f.byMillis(), Long::sum)));
-      case FaultSpec.Leave _ -> named.stream().filter(lab.running()::contains).forEach(this::leave);
-      case FaultSpec.Join _ -> restart(named);
-      case FaultSpec.Wipe _ -> named.forEach(this::wipe);
-      case FaultSpec.Upgrade f -> {
+      case Effect.Leave _ -> named.stream().filter(lab.running()::contains).forEach(this::leave);
+      case Effect.Join _ -> restart(named);
+      case Effect.Wipe _ -> named.forEach(this::wipe);
+      case Effect.Upgrade f -> {
         named.forEach(host -> configure(host, f.config()));
         ifAny(alive, cluster::terminate);
         restart(alive);
       }
-      case FaultSpec.Address _ -> cluster.renumber(named);
-      case FaultSpec.Rebind _ ->
+      case Effect.Address _ -> cluster.renumber(named);
+      case Effect.Rebind _ ->
           ifAny(named.stream().filter(cluster::isBehindNat).toList(), cluster::rebind);
       default -> throw new IllegalArgumentException("not a host fault: " + fault);
     }
@@ -86,10 +86,10 @@ final class HostFaults {
     held.add(fault);
     return () -> {
       held.remove(fault);
-      List<Integer> hosts = new ArrayList<>(FaultHosts.of(fault));
+      List<Integer> hosts = new ArrayList<>(fault.hosts());
       held.stream()
           .filter(other -> other.kind() == fault.kind())
-          .map(FaultHosts::of)
+          .map(FaultSpec::hosts)
           .forEach(hosts::removeAll);
       release.accept(lab.names(hosts));
     };

@@ -2,7 +2,7 @@ package io.weft.chaos.scenario;
 
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.lab.Lab;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
@@ -73,7 +73,7 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
       case PAUSE, FULL_DISK, LEAVE, JOIN, WIPE, UPGRADE -> null;
       case DELAY, DUPLICATE, REORDER -> machine.iptables() ? null : "needs iptables";
       case CLOCK_JUMP -> machine.clocks() ? null : "needs libfaketime";
-      case CRASH -> crashObstacle((FaultSpec.Crash) fault, machine);
+      case CRASH -> crashObstacle((Effect.Crash) fault.effect(), machine);
       case CLOCK_DRIFT -> "the lab cannot change a clock's rate";
       case CPU -> "the lab sets no CPU quota; use --nemesis starve";
       case SLOW_DISK -> "the lab can stall a disk, but not slow it by a factor";
@@ -84,7 +84,7 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
     };
   }
 
-  private static @Nullable String crashObstacle(FaultSpec.Crash crash, Machine machine) {
+  private static @Nullable String crashObstacle(Effect.Crash crash, Machine machine) {
     if (crash.tornWrite()) {
       return "the lab's disks do not tear writes";
     }
@@ -103,10 +103,10 @@ public record LabPlan(Scenario scenario, List<Comparison.Omission> omissions) {
           || NetworkFaults.isOneWay(b)
           || !Objects.equals(NetworkFaults.protocol(a), NetworkFaults.protocol(b));
     }
-    List<Integer> hosts = Stream.of(a, b).flatMap(fault -> FaultHosts.of(fault).stream()).toList();
+    List<Integer> hosts = Stream.of(a, b).flatMap(fault -> fault.hosts().stream()).toList();
     return a.kind() == b.kind()
         && List.of(FaultKind.DELAY, FaultKind.DUPLICATE, FaultKind.REORDER).contains(a.kind())
-        && (hosts.contains(FaultHosts.LEADER) || Set.copyOf(hosts).size() < hosts.size());
+        && (hosts.contains(FaultSpec.LEADER) || Set.copyOf(hosts).size() < hosts.size());
   }
 
   private static Scenario reduceWorkload(Scenario scenario, List<Comparison.Omission> omissions) {

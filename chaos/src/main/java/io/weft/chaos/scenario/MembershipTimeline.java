@@ -1,7 +1,7 @@
 package io.weft.chaos.scenario;
 
 import io.weft.simulator.scenario.Cuts;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ final class MembershipTimeline {
     if (began == null) {
       return null;
     }
-    boolean permanent = fault instanceof FaultSpec.Crash && fault.forMillis() == 0;
+    boolean permanent = fault.effect() instanceof Effect.Crash && fault.forMillis() == 0;
     long until =
         permanent
             ? Long.MAX_VALUE
@@ -101,10 +101,10 @@ final class MembershipTimeline {
   }
 
   private boolean explains(FaultSpec fault, Failure failure) {
-    List<Integer> hosts = FaultHosts.of(fault);
+    List<Integer> hosts = fault.hosts();
     BiPredicate<Integer, Integer> cuts = Cuts.of(fault, scenario.hosts());
     return hosts.contains(failure.subject())
-        || hosts.contains(FaultHosts.LEADER)
+        || hosts.contains(FaultSpec.LEADER)
         || cuts.test(failure.observer(), failure.subject())
         || cuts.test(failure.subject(), failure.observer());
   }

@@ -3,6 +3,7 @@ package io.weft.chaos.scenario;
 import io.weft.chaos.underlay.Impairment;
 import io.weft.chaos.underlay.Shim;
 import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ final class NetworkFaults {
   private final ScenarioLab lab;
   private final SplittableRandom random;
   private final List<FaultSpec> cuts = new ArrayList<>();
-  private final List<FaultSpec.Loss> losses = new ArrayList<>();
+  private final List<FaultSpec> losses = new ArrayList<>();
 
   NetworkFaults(ScenarioLab lab) {
     this.lab = lab;
@@ -32,12 +33,12 @@ final class NetworkFaults {
   }
 
   static boolean isOneWay(FaultSpec fault) {
-    return fault instanceof FaultSpec.Partition partition && partition.oneWay();
+    return fault.effect() instanceof Effect.Partition partition && partition.oneWay();
   }
 
   /** The protocol that a cut is limited to; null for all. */
   static @Nullable String protocol(FaultSpec fault) {
-    return fault instanceof FaultSpec.Block block
+    return fault.effect() instanceof Effect.Block block
         ? block.protocol().name().toLowerCase(Locale.ROOT)
         : null;
   }
@@ -45,12 +46,12 @@ final class NetworkFaults {
   /** Injects a fault, and returns what removes it; empty if it is not a network fault. */
   Optional<Runnable> inject(FaultSpec fault) {
     return Optional.ofNullable(
-        switch (fault) {
-          case FaultSpec.Loss f -> lose(f);
+        switch (fault.effect()) {
+          case Effect.Loss _ -> lose(fault);
           // A shim delays only inbound packets, so it adds the whole round trip there.
-          case FaultSpec.Delay f -> shim(f.hosts(), Impairment.DELAY, (int) (2 * f.byMillis()), 1);
-          case FaultSpec.Duplicate f -> shim(f.hosts(), Impairment.DUPLICATE, LAG_MILLIS, f.rate());
-          case FaultSpec.Reorder f -> shim(f.hosts(), Impairment.REORDER, LAG_MILLIS, f.rate());
+          case Effect.Delay f -> shim(fault, Impairment.DELAY, (int) (2 * f.byMillis()), 1);
+          case Effect.Duplicate f -> shim(fault, Impairment.DUPLICATE, LAG_MILLIS, f.rate());
+          case Effect.Reorder f -> shim(fault, Impairment.REORDER, LAG_MILLIS, f.rate());
           default -> fault.kind().cuts() ? cut(fault) : null;
         });
   }
@@ -103,7 +104,7 @@ final class NetworkFaults {
     return groups;
   }
 
-  private Runnable lose(FaultSpec.Loss fault) {
+  private Runnable lose(FaultSpec fault) {
     losses.add(fault);
     fault.hosts().forEach(this::applyLoss);
     return () -> {
@@ -115,15 +116,17 @@ final class NetworkFaults {
   private void applyLoss(int host) {
     // The network's own loss is per path, and a packet meets the lab's at both ends.
     double passes = Math.sqrt(1 - lab.scenario().network().loss());
-    for (FaultSpec.Loss loss : losses) {
-      passes *= loss.hosts().contains(host) ? 1 - loss.rate() : 1;
+    for (FaultSpec fault : losses) {
+      if (fault.effect() instanceof Effect.Loss loss && fault.hosts().contains(host)) {
+        passes *= 1 - loss.rate();
+      }
     }
     lab.cluster().setLoss(lab.name(host), 100 * (1 - passes));
   }
 
-  private Runnable shim(List<Integer> hosts, Impairment impairment, int millis, double rate) {
+  private Runnable shim(FaultSpec fault, Impairment impairment, int millis, double rate) {
     List<Shim> shims =
-        lab.names(hosts).stream()
+        lab.names(fault.hosts()).stream()
             .map(
                 host ->
                     new Shim(lab.cluster().network(host), impairment, millis, rate, random.split()))

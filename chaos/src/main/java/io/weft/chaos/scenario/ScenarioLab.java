@@ -5,6 +5,7 @@ import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.lab.NatOptions;
 import io.weft.simulator.network.NatProfile;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -24,9 +25,9 @@ record ScenarioLab(Scenario scenario, LabCluster cluster) implements AutoCloseab
   private static ClusterSpec outfit(Scenario scenario) {
     Set<ClusterSpec.Part> parts = EnumSet.noneOf(ClusterSpec.Part.class);
     for (FaultSpec fault : scenario.faults()) {
-      switch (fault) {
-        case FaultSpec.ClockJump _ -> parts.add(ClusterSpec.Part.CLOCKS);
-        case FaultSpec.Crash crash when crash.loseUnsynced() -> parts.add(ClusterSpec.Part.DISKS);
+      switch (fault.effect()) {
+        case Effect.ClockJump _ -> parts.add(ClusterSpec.Part.CLOCKS);
+        case Effect.Crash crash when crash.loseUnsynced() -> parts.add(ClusterSpec.Part.DISKS);
         default -> {}
       }
     }

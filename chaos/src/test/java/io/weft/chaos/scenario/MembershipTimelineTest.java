@@ -2,6 +2,7 @@ package io.weft.chaos.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenarios;
 import java.util.List;
@@ -13,7 +14,7 @@ final class MembershipTimelineTest {
 
   @Test
   void timesCountFromWhenAFaultReallyBeganAndEnded() {
-    FaultSpec crash = new FaultSpec.Crash(10_000, 10_000, List.of(2), false, false);
+    FaultSpec crash = new FaultSpec(10_000, 10_000, List.of(2), new Effect.Crash(false, false));
     MembershipTimeline timeline = new MembershipTimeline(Scenarios.named("bridge").orElseThrow());
     timeline.view(0, 1, Map.of(2, "alive"));
     timeline.view(0, 2, Map.of(1, "alive"));

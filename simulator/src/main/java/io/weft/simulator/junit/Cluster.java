@@ -4,6 +4,7 @@ import io.weft.gossip.MemberState;
 import io.weft.simulator.application.Stepper;
 import io.weft.simulator.application.Warnings;
 import io.weft.simulator.fleet.model.Environment;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.script.ScriptRun;
@@ -76,22 +77,19 @@ public abstract class Cluster {
     if (side.size() == all.size()) {
       throw new IllegalArgumentException("a partition needs two sides: name the hosts of only one");
     }
-    run.faults()
-        .inject(
-            new FaultSpec.Partition(elapsed().toMillis(), 0, List.of(side, except(side)), oneWay));
+    inject(List.of(), new Effect.Partition(List.of(side, except(side)), oneWay));
   }
 
   /** Cuts only the path between two hosts, in both directions. */
   public final void disconnect(int one, int other) {
     checkPair(one, other);
     List<List<Integer>> groups = List.of(except(List.of(one)), except(List.of(other)));
-    run.faults().inject(new FaultSpec.Partition(elapsed().toMillis(), 0, groups, false));
+    inject(List.of(), new Effect.Partition(groups, false));
   }
 
   /** Adds latency, in whole milliseconds, to everything that this host sends and receives. */
   public final void delay(int host, Duration latency) {
-    run.faults()
-        .inject(new FaultSpec.Delay(elapsed().toMillis(), 0, targets(host), millis(latency)));
+    inject(targets(host), new Effect.Delay(millis(latency)));
   }
 
   /** Drops a fraction, from 0 to 1, of the packets that this host sends and receives. */
@@ -99,7 +97,7 @@ public abstract class Cluster {
     if (!(rate >= 0 && rate <= 1)) {
       throw new IllegalArgumentException("the loss rate must be from 0 to 1, not " + rate);
     }
-    run.faults().inject(new FaultSpec.Loss(elapsed().toMillis(), 0, targets(host), rate));
+    inject(targets(host), new Effect.Loss(rate));
   }
 
   /**
@@ -138,7 +136,7 @@ public abstract class Cluster {
   public final void jumpClock(int host, Duration offset) {
     long byMillis =
         offset.isNegative() ? -millis(offset.negated()) : offset.isZero() ? 0 : millis(offset);
-    run.faults().inject(new FaultSpec.ClockJump(elapsed().toMillis(), targets(host), byMillis));
+    inject(targets(host), new Effect.ClockJump(byMillis));
   }
 
   /**
@@ -151,7 +149,7 @@ public abstract class Cluster {
     if (!(rate >= 0.1 && rate <= 10)) {
       throw new IllegalArgumentException("the clock rate must be from 0.1 to 10, not " + rate);
     }
-    run.faults().inject(new FaultSpec.ClockDrift(elapsed().toMillis(), 0, targets(host), rate));
+    inject(targets(host), new Effect.ClockDrift(rate));
   }
 
   /**
@@ -273,5 +271,9 @@ public abstract class Cluster {
           "a fault's time must be a positive, whole number of milliseconds, not " + duration);
     }
     return duration.toMillis();
+  }
+
+  private void inject(List<Integer> hosts, Effect effect) {
+    run.faults().inject(new FaultSpec(elapsed().toMillis(), 0, hosts, effect));
   }
 }

@@ -10,14 +10,15 @@ public final class Cuts {
 
   /** Tests a sender and a different receiver, by number. */
   public static BiPredicate<Integer, Integer> of(FaultSpec fault, List<ScenarioHost> hosts) {
-    return switch (fault) {
-      case FaultSpec.Partition f when f.oneWay() ->
-          (from, to) -> f.groups().getFirst().contains(from) && !f.groups().getFirst().contains(to);
-      case FaultSpec.Partition f -> apart(f.groups());
-      case FaultSpec.Flap f -> apart(f.groups());
-      case FaultSpec.Isolate f -> (from, to) -> f.hosts().contains(from) || f.hosts().contains(to);
-      case FaultSpec.Block f -> between(f.between().getFirst(), f.between().getLast());
-      case FaultSpec.Ring _ -> ring(hosts.stream().map(ScenarioHost::number).toList());
+    List<List<Integer>> groups = fault.effect().groups();
+    return switch (fault.effect()) {
+      case Effect.Partition partition when partition.oneWay() ->
+          (from, to) -> groups.getFirst().contains(from) && !groups.getFirst().contains(to);
+      case Effect.Partition _, Effect.Flap _ -> apart(groups);
+      case Effect.Isolate _ ->
+          (from, to) -> fault.hosts().contains(from) || fault.hosts().contains(to);
+      case Effect.Block _ -> between(groups.getFirst(), groups.getLast());
+      case Effect.Ring _ -> ring(hosts.stream().map(ScenarioHost::number).toList());
       default -> (_, _) -> false;
     };
   }

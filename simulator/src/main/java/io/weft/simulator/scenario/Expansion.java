@@ -31,7 +31,8 @@ final class Expansion {
   private static final int MAX_ADDRESSES = 250;
 
   private final Draw draw;
-  private final FaultSpec.Random entry;
+  private final Effect.Random entry;
+  private final long untilMillis;
   private final List<Integer> hosts;
 
   /**
@@ -46,9 +47,10 @@ final class Expansion {
 
   private int addresses;
 
-  private Expansion(Draw draw, FaultSpec.Random entry, List<Integer> hosts) {
+  private Expansion(Draw draw, Effect.Random entry, long untilMillis, List<Integer> hosts) {
     this.draw = draw;
     this.entry = entry;
+    this.untilMillis = untilMillis;
     this.hosts = hosts;
     this.expendable = hosts.size() < 3 ? List.of() : List.of(draw.one(hosts));
     this.moved = new TreeSet<>(expendable);
@@ -62,11 +64,11 @@ final class Expansion {
     int index = 0;
     boolean any = false;
     for (FaultSpec fault : scenario.faults()) {
-      if (fault instanceof FaultSpec.Random entry) {
+      if (fault.effect() instanceof Effect.Random entry) {
         any = true;
         // A separate stream keeps each entry independent of the others.
         Draw draw = new Draw(streams.stream("scenario-faults", index++));
-        faults.addAll(new Expansion(draw, entry, hosts).draw());
+        faults.addAll(new Expansion(draw, entry, fault.endMillis(), hosts).draw(fault.atMillis()));
       } else {
         faults.add(fault);
       }
@@ -78,14 +80,14 @@ final class Expansion {
     return scenario.withFaults(faults);
   }
 
-  private List<FaultSpec> draw() {
-    long at = entry.atMillis();
+  private List<FaultSpec> draw(long fromMillis) {
+    long at = fromMillis;
     List<RandomKind> kinds = possible();
     while (!kinds.isEmpty() && drawn.size() < MAX_DRAWN) {
       fault(draw.one(kinds), at, duration(at, LONGEST_MILLIS));
       // 0.5 to 1.5 times the interval.
       at += Math.max(1, entry.everyMillis() / 2 + draw.stepped(0, entry.everyMillis(), 1));
-      if (at + SHORTEST_MILLIS > entry.untilMillis()) {
+      if (at + SHORTEST_MILLIS > untilMillis) {
         break;
       }
     }
@@ -108,7 +110,7 @@ final class Expansion {
 
   /** Draws a duration that ends within the entry's window. */
   private long duration(long at, long longest) {
-    long most = Math.min(longest, entry.untilMillis() - at);
+    long most = Math.min(longest, untilMillis - at);
     return most <= SHORTEST_MILLIS
         ? Math.max(1, most)
         : draw.stepped(SHORTEST_MILLIS, most, STEP_MILLIS);
@@ -116,57 +118,59 @@ final class Expansion {
 
   private void fault(RandomKind kind, long at, long duration) {
     switch (kind) {
-      case PARTITION -> drawn.add(new FaultSpec.Partition(at, duration, halves(0), false));
-      case BRIDGE -> drawn.add(new FaultSpec.Partition(at, duration, halves(1), false));
-      case ONE_WAY -> drawn.add(new FaultSpec.Partition(at, duration, halves(0), true));
-      case RING -> drawn.add(new FaultSpec.Ring(at, duration));
-      case ISOLATE -> drawn.add(new FaultSpec.Isolate(at, duration, few()));
+      case PARTITION -> add(at, duration, List.of(), new Effect.Partition(halves(0), false));
+      case BRIDGE -> add(at, duration, List.of(), new Effect.Partition(halves(1), false));
+      case ONE_WAY -> add(at, duration, List.of(), new Effect.Partition(halves(0), true));
+      case RING -> add(at, duration, List.of(), new Effect.Ring());
+      case ISOLATE -> add(at, duration, few(), new Effect.Isolate());
       case SWIZZLE -> swizzle(at, duration);
-      case FLAP ->
-          drawn.add(
-              new FaultSpec.Flap(
-                  at, duration, halves(0), draw.stepped(SHORTEST_MILLIS, 8 * SECOND, STEP_MILLIS)));
-      case LOSS -> drawn.add(new FaultSpec.Loss(at, duration, few(), rate(5, 80)));
-      case DUPLICATE -> drawn.add(new FaultSpec.Duplicate(at, duration, few(), rate(5, 60)));
-      case REORDER -> drawn.add(new FaultSpec.Reorder(at, duration, few(), rate(5, 60)));
-      case DELAY ->
-          drawn.add(new FaultSpec.Delay(at, duration, few(), draw.stepped(20, 2 * SECOND, 10)));
-      case BLOCK ->
-          drawn.add(
-              new FaultSpec.Block(
-                  at, duration, halves(0), draw.chance(0.5) ? Protocol.UDP : Protocol.TCP));
+      case FLAP -> {
+        List<List<Integer>> groups = halves(0);
+        long period = draw.stepped(SHORTEST_MILLIS, 8 * SECOND, STEP_MILLIS);
+        add(at, duration, List.of(), new Effect.Flap(groups, period));
+      }
+      case LOSS -> add(at, duration, few(), new Effect.Loss(rate(5, 80)));
+      case DUPLICATE -> add(at, duration, few(), new Effect.Duplicate(rate(5, 60)));
+      case REORDER -> add(at, duration, few(), new Effect.Reorder(rate(5, 60)));
+      case DELAY -> add(at, duration, few(), new Effect.Delay(draw.stepped(20, 2 * SECOND, 10)));
+      case BLOCK -> {
+        Effect block = new Effect.Block(halves(0), draw.chance(0.5) ? Protocol.UDP : Protocol.TCP);
+        add(at, duration, List.of(), block);
+      }
       case CRASH -> {
         boolean lose = draw.chance(0.5);
         boolean torn = lose && draw.chance(0.5);
         boolean permanent = !expendable.isEmpty() && draw.chance(0.1);
-        drawn.add(
-            permanent
-                ? new FaultSpec.Crash(at, 0, expendable, lose, torn)
-                : new FaultSpec.Crash(at, duration, few(), lose, torn));
+        Effect crash = new Effect.Crash(lose, torn);
+        add(at, permanent ? 0 : duration, permanent ? expendable : few(), crash);
       }
-      case PAUSE -> drawn.add(new FaultSpec.Pause(at, duration, few()));
+      case PAUSE -> add(at, duration, few(), new Effect.Pause());
       case CLOCK_JUMP -> {
         long by = draw.stepped(-120 * SECOND, 120 * SECOND, SECOND);
-        drawn.add(new FaultSpec.ClockJump(at, few(), by));
+        add(at, 0, few(), new Effect.ClockJump(by));
       }
       case CLOCK_DRIFT -> {
         double rate = draw.whole(95, 105) / (double) PERCENT;
-        drawn.add(new FaultSpec.ClockDrift(at, duration, few(), rate));
+        add(at, duration, few(), new Effect.ClockDrift(rate));
       }
-      case SLOW_DISK -> drawn.add(new FaultSpec.SlowDisk(at, duration, few(), draw.whole(2, 100)));
-      case FULL_DISK -> drawn.add(new FaultSpec.FullDisk(at, duration, few()));
-      case CORRUPT_FILE ->
-          drawn.add(
-              new FaultSpec.CorruptFile(
-                  at, expendable, draw.one(FaultParser.FILES), draw.whole(1, 16)));
+      case SLOW_DISK -> add(at, duration, few(), new Effect.SlowDisk(draw.whole(2, 100)));
+      case FULL_DISK -> add(at, duration, few(), new Effect.FullDisk());
+      case CORRUPT_FILE -> {
+        String file = draw.one(FaultParser.FILES);
+        add(at, 0, expendable, new Effect.CorruptFile(file, draw.whole(1, 16)));
+      }
       case LEAVE -> {
-        drawn.add(new FaultSpec.Leave(at, expendable));
-        drawn.add(new FaultSpec.Join(at + duration(at, LONGEST_AWAY_MILLIS), expendable));
+        add(at, 0, expendable, new Effect.Leave());
+        add(at + duration(at, LONGEST_AWAY_MILLIS), 0, expendable, new Effect.Join());
       }
-      case WIPE -> drawn.add(new FaultSpec.Wipe(at, expendable));
-      case UPGRADE -> drawn.add(new FaultSpec.Upgrade(at, upgraded(), otherConfig()));
+      case WIPE -> add(at, 0, expendable, new Effect.Wipe());
+      case UPGRADE -> add(at, 0, upgraded(), new Effect.Upgrade(otherConfig()));
       case ADDRESS -> address(at);
     }
+  }
+
+  private void add(long at, long duration, List<Integer> targets, Effect effect) {
+    drawn.add(new FaultSpec(at, duration, targets, effect));
   }
 
   /** Two groups with {@code shared} hosts in common. */
@@ -200,7 +204,7 @@ final class Expansion {
     for (int i = 0; i < order.size(); i++) {
       long begin = at + i * step;
       long end = at + (order.size() + back.indexOf(order.get(i))) * step;
-      drawn.add(new FaultSpec.Isolate(begin, Math.max(1, end - begin), List.of(order.get(i))));
+      add(begin, Math.max(1, end - begin), List.of(order.get(i)), new Effect.Isolate());
     }
   }
 
@@ -223,7 +227,7 @@ final class Expansion {
       // Addresses are not reused.
       addresses++;
       moved.add(host);
-      drawn.add(new FaultSpec.Address(at, host, ADDRESS_PREFIX + addresses));
+      add(at, 0, List.of(host), new Effect.Address(ADDRESS_PREFIX + addresses));
     }
   }
 }

@@ -46,6 +46,16 @@ public enum FaultKind {
     };
   }
 
+  /** Whether it has no duration, and nothing to heal. */
+  public boolean isInstantaneous() {
+    return switch (this) {
+      case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> true;
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> true;
+      case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, MTU, BLOCK -> false;
+      case CRASH, PAUSE, CPU, CLOCK_DRIFT, SLOW_DISK, FULL_DISK, RANDOM -> false;
+    };
+  }
+
   /** The name in scenario files. */
   public String key() {
     return key;

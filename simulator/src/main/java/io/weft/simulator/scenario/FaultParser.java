@@ -3,11 +3,9 @@ package io.weft.simulator.scenario;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -25,8 +23,12 @@ final class FaultParser {
   /** The maximum repetitions of an entry. */
   private static final int MAX_TIMES = 10_000;
 
-  private static final double MIN_CORES = 0.001;
-  private static final double MAX_CORES = 1_000;
+  private static final Shape<Double> CORES = Shape.decimal(0.001, 1_000);
+  private static final Shape<Long> JUMP = Shape.duration(-MAX_JUMP_MILLIS, MAX_JUMP_MILLIS);
+  private static final Shape<Double> DRIFT =
+      Shape.decimal(PlaceParser.MIN_DRIFT, PlaceParser.MAX_DRIFT);
+  private static final Shape<Integer> MTU =
+      Shape.whole(PlaceParser.MIN_MTU, PlaceParser.MAX_MTU, Literals::bytes);
   private static final int MAX_FACTOR = 100_000;
   private static final int MAX_BYTES = 1_000_000;
   private static final List<String> KINDS =
@@ -35,23 +37,6 @@ final class FaultParser {
       Stream.concat(Stream.of("at", "for", "every", "until", "oneWay"), KINDS.stream()).toList();
   private static final List<String> PROTOCOLS =
       Stream.of(Protocol.values()).map(Shape::key).toList();
-
-  /** Kinds that take no {@code for} key. */
-  private static final Set<FaultKind> INSTANT =
-      EnumSet.of(
-          FaultKind.CLOCK_JUMP,
-          FaultKind.CORRUPT_FILE,
-          FaultKind.LEAVE,
-          FaultKind.JOIN,
-          FaultKind.WIPE,
-          FaultKind.REBIND,
-          FaultKind.SNAPSHOT,
-          FaultKind.RESTORE,
-          FaultKind.CLONE,
-          FaultKind.MIGRATE,
-          FaultKind.UPGRADE,
-          FaultKind.ADDRESS,
-          FaultKind.RANDOM);
 
   private final Section top;
   private final Section.Problems problems;
@@ -72,14 +57,14 @@ final class FaultParser {
     this.host = hostShape(hosts);
     this.hostOrLeader =
         new Shape<>(
-            host.allowed() + ", or " + FaultHosts.LEADER_WORD,
+            host.allowed() + ", or " + FaultSpec.LEADER_WORD,
             text ->
                 host.read()
                     .apply(text)
                     .or(
                         () ->
-                            text.equals(FaultHosts.LEADER_WORD)
-                                ? Optional.of(FaultHosts.LEADER)
+                            text.equals(FaultSpec.LEADER_WORD)
+                                ? Optional.of(FaultSpec.LEADER)
                                 : Optional.empty()));
     this.durationMillis = durationMillis;
     this.config = config;
@@ -127,7 +112,7 @@ final class FaultParser {
     }
     FaultKind kind = kinds.getFirst();
     long at = entry.required("at", Shape.duration(0, durationMillis), 0L);
-    if (entry.has("for") && INSTANT.contains(kind)) {
+    if (entry.has("for") && (kind.isInstantaneous() || kind == FaultKind.RANDOM)) {
       entry.wrong("for", "cannot be used with " + kind.key() + ", which is instantaneous");
     }
     long forMillis = entry.value("for", Shape.duration(1, ScenarioParser.MAX_MILLIS), 0L);
@@ -159,187 +144,127 @@ final class FaultParser {
     return faults;
   }
 
-  private Section body(YamlNode body, Section entry, FaultKind kind, String... keys) {
-    return Section.open(body, entry.at(kind.key()), problems, List.of(keys));
+  private FaultSpec read(FaultKind kind, long at, long forMillis, Section entry, YamlNode node) {
+    if (kind == FaultKind.PARTITION) {
+      return new FaultSpec(at, forMillis, partition(entry, node));
+    }
+    Section f = Section.open(node, entry.at(kind.key()), problems, keys(kind));
+    long millis = kind == FaultKind.RANDOM ? window(at, entry) : forMillis;
+    return new FaultSpec(at, millis, hosts(kind, f), effect(kind, f));
   }
 
-  private FaultSpec read(FaultKind kind, long at, long forMillis, Section entry, YamlNode node) {
+  /** The keys that may be nested under a kind. */
+  private static List<String> keys(FaultKind kind) {
     return switch (kind) {
-      case PARTITION -> partition(at, forMillis, entry, node);
-      case ISOLATE -> new FaultSpec.Isolate(at, forMillis, hosts(body(node, entry, kind, "hosts")));
-      case RING -> {
-        body(node, entry, kind);
-        yield new FaultSpec.Ring(at, forMillis);
-      }
-      case FLAP -> {
-        Section f = body(node, entry, kind, "groups", "period");
-        yield new FaultSpec.Flap(
-            at,
-            forMillis,
-            groups(f, "groups"),
-            f.required("period", Shape.duration(MIN_PERIOD_MILLIS, durationMillis), 1_000L));
-      }
-      case LOSS -> {
-        Section f = body(node, entry, kind, "hosts", "rate");
-        yield new FaultSpec.Loss(at, forMillis, hosts(f), rate(f));
-      }
-      case DUPLICATE -> {
-        Section f = body(node, entry, kind, "hosts", "rate");
-        yield new FaultSpec.Duplicate(at, forMillis, hosts(f), rate(f));
-      }
-      case REORDER -> {
-        Section f = body(node, entry, kind, "hosts", "rate");
-        yield new FaultSpec.Reorder(at, forMillis, hosts(f), rate(f));
-      }
-      case DELAY -> {
-        Section f = body(node, entry, kind, "hosts", "by");
-        yield new FaultSpec.Delay(
-            at, forMillis, hosts(f), f.required("by", Shape.duration(1, MAX_DELAY_MILLIS), 1L));
-      }
-      case MTU -> {
-        Section f = body(node, entry, kind, "hosts", "to");
-        Shape<Integer> bytes =
-            Shape.whole(PlaceParser.MIN_MTU, PlaceParser.MAX_MTU, Literals::bytes);
-        yield new FaultSpec.Mtu(
-            at, forMillis, hosts(f), f.required("to", bytes, PlaceParser.MIN_MTU));
-      }
-      case BLOCK -> block(at, forMillis, body(node, entry, kind, "between", "protocol"));
-      case CRASH -> {
-        Section f = body(node, entry, kind, "hosts", "loseUnsynced", "tornWrite");
-        yield new FaultSpec.Crash(
-            at,
-            forMillis,
-            hosts(f),
-            f.value("loseUnsynced", Shape.FLAG, false),
-            f.value("tornWrite", Shape.FLAG, false));
-      }
-      case PAUSE -> new FaultSpec.Pause(at, forMillis, hosts(body(node, entry, kind, "hosts")));
-      case FULL_DISK ->
-          new FaultSpec.FullDisk(at, forMillis, hosts(body(node, entry, kind, "hosts")));
-      case CPU -> {
-        Section f = body(node, entry, kind, "hosts", "cores", "shared");
-        yield new FaultSpec.Cpu(
-            at,
-            forMillis,
-            hosts(f),
-            f.required("cores", Shape.decimal(MIN_CORES, MAX_CORES), 1.0),
-            f.value("shared", Shape.FLAG, false));
-      }
-      case SLOW_DISK -> {
-        Section f = body(node, entry, kind, "hosts", "factor");
-        yield new FaultSpec.SlowDisk(
-            at, forMillis, hosts(f), f.required("factor", Shape.decimal(1, MAX_FACTOR), 1.0));
-      }
-      case CLOCK_DRIFT -> {
-        Section f = body(node, entry, kind, "hosts", "rate");
-        Shape<Double> rate = Shape.decimal(PlaceParser.MIN_DRIFT, PlaceParser.MAX_DRIFT);
-        yield new FaultSpec.ClockDrift(at, forMillis, hosts(f), f.required("rate", rate, 1.0));
-      }
-      case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> instant(kind, at, entry, node);
-      case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
-          instant(kind, at, entry, node);
+      case PARTITION -> List.of("groups", "oneWay");
+      case RING -> List.of();
+      case FLAP -> List.of("groups", "period");
+      case BLOCK -> List.of("between", "protocol");
+      case LOSS, DUPLICATE, REORDER, CLOCK_DRIFT -> List.of("hosts", "rate");
+      case DELAY, CLOCK_JUMP -> List.of("hosts", "by");
+      case MTU -> List.of("hosts", "to");
+      case CRASH -> List.of("hosts", "loseUnsynced", "tornWrite");
+      case CPU -> List.of("hosts", "cores", "shared");
+      case SLOW_DISK -> List.of("hosts", "factor");
+      case CORRUPT_FILE -> List.of("hosts", "file", "bytes");
+      case UPGRADE -> List.of("hosts", "config");
+      case ADDRESS -> List.of("host", "to");
+      case RANDOM -> List.of("kinds", "every");
+      case ISOLATE, PAUSE, FULL_DISK, LEAVE, JOIN, WIPE, REBIND -> List.of("hosts");
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> List.of("hosts");
     };
   }
 
-  private FaultSpec instant(FaultKind kind, long at, Section entry, YamlNode node) {
+  private Effect effect(FaultKind kind, Section f) {
     return switch (kind) {
-      case CLOCK_JUMP -> {
-        Section f = body(node, entry, kind, "hosts", "by");
-        Shape<Long> by = Shape.duration(-MAX_JUMP_MILLIS, MAX_JUMP_MILLIS);
-        yield new FaultSpec.ClockJump(at, hosts(f), f.required("by", by, 0L));
-      }
-      case CORRUPT_FILE -> {
-        Section f = body(node, entry, kind, "hosts", "file", "bytes");
-        yield new FaultSpec.CorruptFile(
-            at,
-            hosts(f),
-            f.required("file", Shape.choice(FILES), FILES.getFirst()),
-            f.value("bytes", Shape.whole(1, MAX_BYTES), 1));
-      }
-      case LEAVE -> new FaultSpec.Leave(at, hosts(body(node, entry, kind, "hosts")));
-      case JOIN ->
-          new FaultSpec.Join(at, body(node, entry, kind, "hosts").requiredValues("hosts", host));
-      case SNAPSHOT, RESTORE, CLONE, MIGRATE ->
-          new FaultSpec.DiskCopy(at, kind, hosts(body(node, entry, kind, "hosts")));
-      case REBIND -> new FaultSpec.Rebind(at, hosts(body(node, entry, kind, "hosts")));
-      case WIPE -> new FaultSpec.Wipe(at, hosts(body(node, entry, kind, "hosts")));
-      case UPGRADE -> {
-        Section f = body(node, entry, kind, "hosts", "config");
-        yield new FaultSpec.Upgrade(at, hosts(f), agentConfig.read(f, "config", config));
-      }
-      case ADDRESS -> {
-        Section f = body(node, entry, kind, "host", "to");
-        yield new FaultSpec.Address(
-            at, f.required("host", host, 1), f.required("to", Shape.ADDRESS, "10.0.0.1"));
-      }
-      case RANDOM -> random(at, entry, node);
-      case PARTITION,
-          ISOLATE,
-          RING,
-          FLAP,
-          LOSS,
-          DUPLICATE,
-          REORDER,
-          DELAY,
-          BLOCK,
-          MTU,
-          CRASH,
-          PAUSE,
-          CLOCK_DRIFT,
-          CPU,
-          SLOW_DISK,
-          FULL_DISK ->
-          throw new AssertionError(kind + " lasts");
+      case PARTITION -> throw new AssertionError("a partition need not be a mapping");
+      case ISOLATE -> new Effect.Isolate();
+      case RING -> new Effect.Ring();
+      case FLAP ->
+          new Effect.Flap(
+              groups(f, "groups"),
+              f.required("period", Shape.duration(MIN_PERIOD_MILLIS, durationMillis), 1_000L));
+      case LOSS -> new Effect.Loss(rate(f));
+      case DUPLICATE -> new Effect.Duplicate(rate(f));
+      case REORDER -> new Effect.Reorder(rate(f));
+      case DELAY -> new Effect.Delay(f.required("by", Shape.duration(1, MAX_DELAY_MILLIS), 1L));
+      case MTU -> new Effect.Mtu(f.required("to", MTU, PlaceParser.MIN_MTU));
+      case BLOCK -> block(f);
+      case CRASH ->
+          new Effect.Crash(
+              f.value("loseUnsynced", Shape.FLAG, false), f.value("tornWrite", Shape.FLAG, false));
+      case PAUSE -> new Effect.Pause();
+      case FULL_DISK -> new Effect.FullDisk();
+      case CPU ->
+          new Effect.Cpu(f.required("cores", CORES, 1.0), f.value("shared", Shape.FLAG, false));
+      case SLOW_DISK ->
+          new Effect.SlowDisk(f.required("factor", Shape.decimal(1, MAX_FACTOR), 1.0));
+      case CLOCK_DRIFT -> new Effect.ClockDrift(f.required("rate", DRIFT, 1.0));
+      case CLOCK_JUMP -> new Effect.ClockJump(f.required("by", JUMP, 0L));
+      case CORRUPT_FILE ->
+          new Effect.CorruptFile(
+              f.required("file", Shape.choice(FILES), FILES.getFirst()),
+              f.value("bytes", Shape.whole(1, MAX_BYTES), 1));
+      case LEAVE -> new Effect.Leave();
+      case JOIN -> new Effect.Join();
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> new Effect.DiskCopy(kind);
+      case REBIND -> new Effect.Rebind();
+      case WIPE -> new Effect.Wipe();
+      case UPGRADE -> new Effect.Upgrade(agentConfig.read(f, "config", config));
+      case ADDRESS -> new Effect.Address(f.required("to", Shape.ADDRESS, "10.0.0.1"));
+      case RANDOM -> random(f);
     };
   }
 
   /** Accepts a list of groups, or a mapping. */
-  private FaultSpec partition(long at, long forMillis, Section entry, YamlNode node) {
+  private Effect partition(Section entry, YamlNode node) {
     boolean oneWay = entry.value("oneWay", Shape.FLAG, false);
     String path = entry.at(FaultKind.PARTITION.key());
     if (node instanceof YamlNode.Mapping) {
-      Section f = Section.open(node, path, problems, List.of("groups", "oneWay"));
-      return new FaultSpec.Partition(
-          at, forMillis, groups(f, "groups"), f.value("oneWay", Shape.FLAG, oneWay));
+      Section f = Section.open(node, path, problems, keys(FaultKind.PARTITION));
+      return new Effect.Partition(groups(f, "groups"), f.value("oneWay", Shape.FLAG, oneWay));
     }
-    return new FaultSpec.Partition(
-        at, forMillis, Section.groups(node, path, problems, host), oneWay);
+    return new Effect.Partition(Section.groups(node, path, problems, host), oneWay);
   }
 
-  private FaultSpec block(long at, long forMillis, Section f) {
+  private Effect block(Section f) {
     List<List<Integer>> between = groups(f, "between");
     if (between.size() != 2) {
       f.wrong("between", "must be two groups, such as [[1], [2, 3]]");
       between = List.of(List.of(), List.of());
     }
     String protocol = f.required("protocol", Shape.choice(PROTOCOLS), PROTOCOLS.getFirst());
-    return new FaultSpec.Block(
-        at, forMillis, between, Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)));
+    return new Effect.Block(between, Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)));
   }
 
-  private FaultSpec random(long at, Section entry, YamlNode node) {
-    Section f = body(node, entry, FaultKind.RANDOM, "kinds", "every");
+  /** The duration of a random entry, which the file gives as an end time. */
+  private long window(long at, Section entry) {
     long until = entry.value("until", Shape.duration(0, durationMillis), durationMillis);
     if (until <= at) {
       entry.wrong("until", "must be after 'at'");
-      until = at + 1;
     }
+    return Math.max(1, until - at);
+  }
+
+  private Effect random(Section f) {
     List<RandomKind> kinds = List.of(RandomKind.values());
     if (f.has("kinds")) {
       List<String> words = kinds.stream().map(RandomKind::key).toList();
       SortedSet<String> named = new TreeSet<>(f.requiredValues("kinds", Shape.choice(words)));
       kinds = kinds.stream().filter(k -> named.contains(k.key())).toList();
     }
-    return new FaultSpec.Random(
-        at,
-        until,
+    return new Effect.Random(
         kinds,
         f.required("every", Shape.duration(MIN_RANDOM_EVERY_MILLIS, durationMillis), 1_000L));
   }
 
-  private List<Integer> hosts(Section f) {
-    List<Integer> hosts = f.requiredValues("hosts", hostOrLeader);
-    return hosts.stream().distinct().toList();
+  private List<Integer> hosts(FaultKind kind, Section f) {
+    return switch (kind) {
+      case RING, FLAP, BLOCK, RANDOM -> List.of();
+      case ADDRESS -> List.of(f.required("host", host, 1));
+      case JOIN -> f.requiredValues("hosts", host);
+      default -> f.requiredValues("hosts", hostOrLeader).stream().distinct().toList();
+    };
   }
 
   private static double rate(Section f) {

@@ -12,13 +12,13 @@ public final class FaultText {
   public static String of(FaultSpec fault) {
     List<String> parts = new ArrayList<>();
     parts.add("at: " + Shape.millis(fault.atMillis()));
-    if (fault instanceof FaultSpec.Random random) {
-      parts.add("until: " + Shape.millis(random.untilMillis()));
+    if (fault.effect() instanceof Effect.Random) {
+      parts.add("until: " + Shape.millis(fault.endMillis()));
     } else if (fault.forMillis() > 0) {
       parts.add("for: " + Shape.millis(fault.forMillis()));
     }
     parts.add(fault.kind().key() + ": " + body(fault));
-    if (fault instanceof FaultSpec.Partition p && p.oneWay()) {
+    if (fault.effect() instanceof Effect.Partition p && p.oneWay()) {
       parts.add("oneWay: true");
     }
     return ScenarioWriter.flow(parts);
@@ -30,57 +30,48 @@ public final class FaultText {
   }
 
   private static String body(FaultSpec fault) {
-    return switch (fault) {
-      case FaultSpec.Partition f -> f.groups().toString();
-      case FaultSpec.Isolate f -> hosts(f.hosts(), "");
-      case FaultSpec.Ring _ -> "{}";
-      case FaultSpec.Flap f ->
-          "{groups: %s, period: %s}".formatted(f.groups(), Shape.millis(f.periodMillis()));
-      case FaultSpec.Loss f -> hosts(f.hosts(), ", rate: " + Shape.percent(f.rate()));
-      case FaultSpec.Duplicate f -> hosts(f.hosts(), ", rate: " + Shape.percent(f.rate()));
-      case FaultSpec.Reorder f -> hosts(f.hosts(), ", rate: " + Shape.percent(f.rate()));
-      case FaultSpec.Delay f -> hosts(f.hosts(), ", by: " + Shape.millis(f.byMillis()));
-      case FaultSpec.Mtu f -> hosts(f.hosts(), ", to: " + f.bytes());
-      case FaultSpec.Block f ->
-          "{between: %s, protocol: %s}".formatted(f.between(), Shape.key(f.protocol()));
-      case FaultSpec.Crash f ->
-          hosts(
-              f.hosts(),
-              (f.loseUnsynced() ? ", loseUnsynced: true" : "")
-                  + (f.tornWrite() ? ", tornWrite: true" : ""));
-      case FaultSpec.Pause f -> hosts(f.hosts(), "");
-      case FaultSpec.ClockJump f -> hosts(f.hosts(), ", by: " + Shape.millis(f.byMillis()));
-      case FaultSpec.ClockDrift f -> hosts(f.hosts(), ", rate: " + Shape.plain(f.rate()));
-      case FaultSpec.SlowDisk f -> hosts(f.hosts(), ", factor: " + Shape.plain(f.factor()));
-      case FaultSpec.Cpu f ->
-          hosts(
-              f.hosts(),
-              ", cores: " + Shape.plain(f.cores()) + (f.shared() ? ", shared: true" : ""));
-      case FaultSpec.FullDisk f -> hosts(f.hosts(), "");
-      case FaultSpec.CorruptFile f ->
-          hosts(f.hosts(), ", file: " + f.file() + ", bytes: " + f.bytes());
-      case FaultSpec.Leave f -> hosts(f.hosts(), "");
-      case FaultSpec.Join f -> hosts(f.hosts(), "");
-      case FaultSpec.DiskCopy f -> hosts(f.hosts(), "");
-      case FaultSpec.Rebind f -> hosts(f.hosts(), "");
-      case FaultSpec.Wipe f -> hosts(f.hosts(), "");
-      case FaultSpec.Upgrade f ->
-          hosts(f.hosts(), ", config: " + ScenarioWriter.config(f.config()));
-      case FaultSpec.Address f -> "{host: %d, to: %s}".formatted(f.host(), f.to());
-      case FaultSpec.Random f ->
+    return switch (fault.effect()) {
+      case Effect.Partition e -> e.groups().toString();
+      case Effect.Ring _ -> "{}";
+      case Effect.Flap e ->
+          "{groups: %s, period: %s}".formatted(e.groups(), Shape.millis(e.periodMillis()));
+      case Effect.Block e ->
+          "{between: %s, protocol: %s}".formatted(e.groups(), Shape.key(e.protocol()));
+      case Effect.Isolate _, Effect.Pause _, Effect.FullDisk _, Effect.Rebind _ -> hosts(fault, "");
+      case Effect.Leave _, Effect.Join _, Effect.Wipe _, Effect.DiskCopy _ -> hosts(fault, "");
+      case Effect.Loss e -> hosts(fault, ", rate: " + Shape.percent(e.rate()));
+      case Effect.Duplicate e -> hosts(fault, ", rate: " + Shape.percent(e.rate()));
+      case Effect.Reorder e -> hosts(fault, ", rate: " + Shape.percent(e.rate()));
+      case Effect.Delay e -> hosts(fault, ", by: " + Shape.millis(e.byMillis()));
+      case Effect.Mtu e -> hosts(fault, ", to: " + e.bytes());
+      case Effect.Crash e ->
+          hosts(fault, flag("loseUnsynced", e.loseUnsynced()) + flag("tornWrite", e.tornWrite()));
+      case Effect.ClockJump e -> hosts(fault, ", by: " + Shape.millis(e.byMillis()));
+      case Effect.ClockDrift e -> hosts(fault, ", rate: " + Shape.plain(e.rate()));
+      case Effect.SlowDisk e -> hosts(fault, ", factor: " + Shape.plain(e.factor()));
+      case Effect.Cpu e ->
+          hosts(fault, ", cores: " + Shape.plain(e.cores()) + flag("shared", e.shared()));
+      case Effect.CorruptFile e -> hosts(fault, ", file: " + e.file() + ", bytes: " + e.bytes());
+      case Effect.Upgrade e -> hosts(fault, ", config: " + ScenarioWriter.config(e.config()));
+      case Effect.Address e -> "{host: %d, to: %s}".formatted(fault.hosts().getFirst(), e.to());
+      case Effect.Random e ->
           "{kinds: %s, every: %s}"
               .formatted(
-                  f.kinds().stream()
+                  e.kinds().stream()
                       .map(RandomKind::key)
                       .collect(Collectors.joining(", ", "[", "]")),
-                  Shape.millis(f.everyMillis()));
+                  Shape.millis(e.everyMillis()));
     };
   }
 
-  private static String hosts(List<Integer> hosts, String more) {
+  private static String flag(String key, boolean set) {
+    return set ? ", " + key + ": true" : "";
+  }
+
+  private static String hosts(FaultSpec fault, String more) {
     String named =
-        hosts.stream()
-            .map(h -> h == FaultHosts.LEADER ? FaultHosts.LEADER_WORD : "" + h)
+        fault.hosts().stream()
+            .map(h -> h == FaultSpec.LEADER ? FaultSpec.LEADER_WORD : "" + h)
             .collect(Collectors.joining(", ", "[", "]"));
     return "{hosts: " + named + more + "}";
   }

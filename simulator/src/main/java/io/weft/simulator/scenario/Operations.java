@@ -70,7 +70,11 @@ final class Operations {
         new Work.Churn(8 * SECOND, draw.whole(2, 8) * SECOND, DURATION_MILLIS, NETWORK, 0.25));
     workload.add(new Work.CreateNetwork(3 * SECOND, "unused", "10.33.0.0/22"));
     workload.add(new Work.RemoveNetwork(draw.stepped(at, DURATION_MILLIS, 100), "unused"));
-    faults.add(new FaultSpec.Random(10 * SECOND, DURATION_MILLIS, MILD, 15 * SECOND));
+    add(
+        10 * SECOND,
+        DURATION_MILLIS - 10 * SECOND,
+        List.of(),
+        new Effect.Random(MILD, 15 * SECOND));
     workload.sort(Comparator.comparingLong(Work::atMillis));
     faults.sort(Comparator.comparingLong(FaultSpec::atMillis));
     return new Scenario(
@@ -89,32 +93,31 @@ final class Operations {
   }
 
   private void restoreDisk() {
-    faults.add(
-        new FaultSpec.DiskCopy(draw.stepped(5 * SECOND, at, 100), FaultKind.SNAPSHOT, target));
-    faults.add(new FaultSpec.DiskCopy(later(), FaultKind.RESTORE, target));
+    add(draw.stepped(5 * SECOND, at, 100), 0, target, new Effect.DiskCopy(FaultKind.SNAPSHOT));
+    add(later(), 0, target, new Effect.DiskCopy(FaultKind.RESTORE));
   }
 
   private void moveDisk() {
-    faults.add(new FaultSpec.DiskCopy(at, FaultKind.CLONE, target));
-    faults.add(new FaultSpec.DiskCopy(later(), FaultKind.MIGRATE, target));
+    add(at, 0, target, new Effect.DiskCopy(FaultKind.CLONE));
+    add(later(), 0, target, new Effect.DiskCopy(FaultKind.MIGRATE));
   }
 
   private void narrowPath() {
     workload.add(new Work.Traffic(10 * SECOND, NETWORK));
     List<Integer> rest = numbers.stream().filter(host -> !target.contains(host)).toList();
-    faults.add(
-        draw.chance(0.5)
-            ? new FaultSpec.Mtu(at, 50 * SECOND, target, draw.whole(1_400, 1_480))
-            : new FaultSpec.Block(at, 50 * SECOND, List.of(target, rest), Protocol.ESP));
+    if (draw.chance(0.5)) {
+      add(at, 50 * SECOND, target, new Effect.Mtu(draw.whole(1_400, 1_480)));
+    } else {
+      add(at, 50 * SECOND, List.of(), new Effect.Block(List.of(target, rest), Protocol.ESP));
+    }
   }
 
   private void raiseFeatureLevel() {
     int from = draw.whole(1, FeatureLevel.SUPPORTED - 1);
     config.put("maxFeatureLevel", Integer.toString(from));
     String to = Integer.toString(draw.whole(from + 1, FeatureLevel.SUPPORTED));
-    faults.add(
-        new FaultSpec.Upgrade(
-            at, draw.shuffled(numbers), new TreeMap<>(Map.of("maxFeatureLevel", to))));
+    Effect upgrade = new Effect.Upgrade(new TreeMap<>(Map.of("maxFeatureLevel", to)));
+    add(at, 0, draw.shuffled(numbers), upgrade);
   }
 
   private void expireHost() {
@@ -122,28 +125,25 @@ final class Operations {
     hosts.add(
         ScenarioHost.plain(worker.getFirst()).as(new WorkerSpec(List.of(), false, 20 * SECOND)));
     long millis = draw.stepped(30 * SECOND, 50 * SECOND, SECOND);
-    faults.add(
-        draw.one(
-            List.of(
-                new FaultSpec.Isolate(at, millis, worker),
-                new FaultSpec.Pause(at, millis, worker),
-                new FaultSpec.Crash(at, millis, worker, false, false))));
+    Effect outage =
+        draw.one(List.of(new Effect.Isolate(), new Effect.Pause(), new Effect.Crash(false, false)));
+    add(at, millis, worker, outage);
   }
 
   /** The whole cluster is off for so long that its CA must be replaced. */
   private void expireCertificates() {
-    faults.add(new FaultSpec.Crash(at, 5 * SECOND, numbers, draw.chance(0.5), false));
-    faults.add(new FaultSpec.ClockJump(at + SECOND, numbers, 48_000 * HOUR));
+    add(at, 5 * SECOND, numbers, new Effect.Crash(draw.chance(0.5), false));
+    add(at + SECOND, 0, numbers, new Effect.ClockJump(48_000 * HOUR));
     long again = at + draw.stepped(30 * SECOND, 40 * SECOND, 100);
-    faults.add(new FaultSpec.Crash(again, 5 * SECOND, numbers, draw.chance(0.5), false));
-    faults.add(new FaultSpec.ClockJump(again + SECOND, numbers, 48_000 * HOUR));
+    add(again, 5 * SECOND, numbers, new Effect.Crash(draw.chance(0.5), false));
+    add(again + SECOND, 0, numbers, new Effect.ClockJump(48_000 * HOUR));
   }
 
   /** One host needs most of the addresses, so the others must return theirs. */
   private void fillNetwork() {
     subnet = "10.32.0.0/27";
     workload.add(new Work.Attach(at, NETWORK, draw.whole(15, 22), target));
-    faults.add(new FaultSpec.Crash(later(), 2 * SECOND, draw.some(numbers, 1), false, false));
+    add(later(), 2 * SECOND, draw.some(numbers, 1), new Effect.Crash(false, false));
   }
 
   private void limitDomains() {
@@ -157,7 +157,7 @@ final class Operations {
           new FeatureWork.Resolve(
               8 * SECOND, NETWORK, all, name, "192.0.2.0/26", draw.whole(1, 4)));
     }
-    faults.add(new FaultSpec.Crash(at, draw.whole(2, 8) * SECOND, target, false, false));
+    add(at, draw.whole(2, 8) * SECOND, target, new Effect.Crash(false, false));
     workload.add(new FeatureWork.FlushRuleset(at + draw.stepped(0, 10 * SECOND, 100), NETWORK));
   }
 
@@ -166,7 +166,7 @@ final class Operations {
     workload.add(new Work.CreateNetwork(3 * SECOND, "fixed", "10.34.0.0/22"));
     String ip = "10.34.%d.%d".formatted(draw.whole(0, 3), draw.whole(10, 200));
     workload.add(new Work.Attach(6 * SECOND, "fixed", 1, target, new TreeMap<>(), false, ip));
-    faults.add(new FaultSpec.Isolate(at, draw.stepped(35 * SECOND, 45 * SECOND, 100), target));
+    add(at, draw.stepped(35 * SECOND, 45 * SECOND, 100), target, new Effect.Isolate());
     workload.add(new Work.RemoveHost(at + 10 * SECOND, target.getFirst()));
   }
 
@@ -174,7 +174,7 @@ final class Operations {
   private void rotateKeys() {
     workload.add(new Work.RotateTunnelKeys(at, true));
     workload.add(new Work.RotateGossipKey(at));
-    faults.add(new FaultSpec.Leave(at + draw.logarithmic(100, 5 * SECOND), target));
+    add(at + draw.logarithmic(100, 5 * SECOND), 0, target, new Effect.Leave());
   }
 
   /**
@@ -194,8 +194,12 @@ final class Operations {
       }
     }
     workload.add(new FeatureWork.RemoveIdentity(at + 30 * SECOND, "web", NETWORK));
-    faults.add(new FaultSpec.Crash(at, draw.whole(1, 8) * SECOND, target, false, false));
-    faults.add(new FaultSpec.Isolate(later(), 8 * SECOND, draw.some(numbers, 1)));
+    add(at, draw.whole(1, 8) * SECOND, target, new Effect.Crash(false, false));
+    add(later(), 8 * SECOND, draw.some(numbers, 1), new Effect.Isolate());
+  }
+
+  private void add(long atMillis, long forMillis, List<Integer> targets, Effect effect) {
+    faults.add(new FaultSpec(atMillis, forMillis, targets, effect));
   }
 
   private long later() {

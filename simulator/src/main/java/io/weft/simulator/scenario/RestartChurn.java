@@ -75,15 +75,15 @@ final class RestartChurn {
     for (int left = draw.whole(2, 4); left > 0; left--) {
       long downMillis = draw.stepped(500, 2 * SECOND, 100);
       boolean reboot = draw.chance(0.4);
-      faults.add(new FaultSpec.Crash(end, downMillis, targets, reboot, reboot && draw.chance(0.5)));
+      Effect crash = new Effect.Crash(reboot, reboot && draw.chance(0.5));
+      faults.add(new FaultSpec(end, downMillis, targets, crash));
       end += downMillis + draw.logarithmic(600, 5 * SECOND);
     }
     long from = draw.stepped(start - 2 * SECOND, (start + end) / 2, 100);
     long millis = draw.stepped(SECOND, end + SECOND - from, 100);
-    faults.add(
-        draw.chance(0.8)
-            ? new FaultSpec.FullDisk(from, millis, targets)
-            : new FaultSpec.SlowDisk(from, millis, targets, draw.whole(50, 500)));
+    Effect disk =
+        draw.chance(0.8) ? new Effect.FullDisk() : new Effect.SlowDisk(draw.whole(50, 500));
+    faults.add(new FaultSpec(from, millis, targets, disk));
     if (draw.chance(0.7)) {
       faults.add(disturbance(draw.stepped(start, end - 2 * SECOND, 100), targets));
     }
@@ -97,10 +97,11 @@ final class RestartChurn {
   private FaultSpec disturbance(long at, List<Integer> targets) {
     long millis = draw.stepped(SECOND, 4 * SECOND, 100);
     long jumpMillis = draw.logarithmic(SECOND, 3_600 * SECOND);
+    Effect jump = new Effect.ClockJump(draw.chance(0.7) ? -jumpMillis : jumpMillis);
     return draw.one(
         List.of(
-            new FaultSpec.Isolate(at, millis, targets),
-            new FaultSpec.Pause(at, millis, targets),
-            new FaultSpec.ClockJump(at, targets, draw.chance(0.7) ? -jumpMillis : jumpMillis)));
+            new FaultSpec(at, millis, targets, new Effect.Isolate()),
+            new FaultSpec(at, millis, targets, new Effect.Pause()),
+            new FaultSpec(at, 0, targets, jump)));
   }
 }

@@ -157,20 +157,12 @@ public record Scenario(
   /** The hosts that are initially down because their first lifecycle event is a join. */
   public SortedSet<Integer> latecomers() {
     SortedSet<Integer> late = new TreeSet<>();
-    SortedSet<Integer> seen = new TreeSet<>();
+    SortedSet<Integer> stopped = new TreeSet<>();
     for (FaultSpec fault : faults) {
-      List<Integer> named =
-          switch (fault) {
-            case FaultSpec.Join join -> join.hosts();
-            case FaultSpec.Leave leave -> leave.hosts();
-            case FaultSpec.Crash crash -> crash.hosts();
-            case FaultSpec.Wipe wipe -> wipe.hosts();
-            case FaultSpec _ -> List.of();
-          };
-      for (int host : named) {
-        if (seen.add(host) && fault instanceof FaultSpec.Join) {
-          late.add(host);
-        }
+      if (fault.effect() instanceof Effect.Join) {
+        late.addAll(fault.hosts().stream().filter(host -> !stopped.contains(host)).toList());
+      } else if (List.of(FaultKind.LEAVE, FaultKind.CRASH, FaultKind.WIPE).contains(fault.kind())) {
+        stopped.addAll(fault.hosts());
       }
     }
     return late;
@@ -187,7 +179,7 @@ public record Scenario(
   /** The duration in virtual milliseconds, extended to complete any rolling upgrade. */
   public long endMillis() {
     return faults.stream()
-        .filter(FaultSpec.Upgrade.class::isInstance)
+        .filter(fault -> fault.effect() instanceof Effect.Upgrade)
         .mapToLong(FaultSpec::endMillis)
         .reduce(durationMillis, Math::max);
   }
@@ -216,14 +208,7 @@ public record Scenario(
 
   /** When one of its faults ends, in virtual milliseconds. */
   public long endMillis(FaultSpec fault) {
-    boolean lasts =
-        switch (fault.kind()) {
-          case PARTITION, ISOLATE, RING, FLAP, LOSS, DUPLICATE, REORDER, DELAY, MTU, BLOCK -> true;
-          case PAUSE, CPU, CLOCK_DRIFT, SLOW_DISK, FULL_DISK -> true;
-          case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> false;
-          case CRASH, CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS, RANDOM ->
-              false;
-        };
+    boolean lasts = !fault.kind().isInstantaneous() && fault.kind() != FaultKind.CRASH;
     return lasts && fault.forMillis() == 0 ? durationMillis : fault.endMillis();
   }
 }

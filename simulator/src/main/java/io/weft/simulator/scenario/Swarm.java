@@ -71,15 +71,14 @@ final class Swarm {
   private static Scenario withOneLossOnly(Scenario scenario) {
     Optional<Integer> lost =
         scenario.faults().stream()
-            .flatMap(
+            .filter(
                 fault ->
-                    switch (fault) {
-                      case FaultSpec.Wipe f -> f.hosts().stream();
-                      case FaultSpec.CorruptFile f -> f.hosts().stream();
-                      case FaultSpec.Leave f -> f.hosts().stream();
-                      case FaultSpec.Crash f when f.forMillis() == 0 -> f.hosts().stream();
-                      case FaultSpec _ -> Stream.<Integer>empty();
+                    switch (fault.kind()) {
+                      case WIPE, CORRUPT_FILE, LEAVE -> true;
+                      case CRASH -> fault.forMillis() == 0;
+                      default -> false;
                     })
+            .flatMap(fault -> fault.hosts().stream())
             .findFirst();
     return lost.isEmpty()
         ? scenario
@@ -222,7 +221,9 @@ final class Swarm {
       kinds = List.of(RandomKind.PARTITION, RandomKind.CRASH);
     }
     SortedSet<RandomKind> sorted = new TreeSet<>(kinds);
-    return new FaultSpec.Random(
-        FIRST_FAULT_MILLIS, end, List.copyOf(sorted), nemesis.stepped(SECOND, 15 * SECOND, 500));
+    return new FaultSpec(
+        FIRST_FAULT_MILLIS,
+        end - FIRST_FAULT_MILLIS,
+        new Effect.Random(List.copyOf(sorted), nemesis.stepped(SECOND, 15 * SECOND, 500)));
   }
 }

@@ -168,13 +168,16 @@ final class SwarmFeatures {
     List<FaultSpec> faults = new ArrayList<>(scenario.faults());
     faults.add(
         draw.chance(0.4)
-            ? new FaultSpec.Crash(at, length, order.subList(0, 1), draw.chance(0.5), false)
-            : new FaultSpec.Partition(
+            ? new FaultSpec(
+                at, length, order.subList(0, 1), new Effect.Crash(draw.chance(0.5), false))
+            : new FaultSpec(
                 at,
                 length,
-                List.of(
-                    order.subList(0, split), order.subList(split - draw.whole(0, 1), order.size())),
-                false));
+                new Effect.Partition(
+                    List.of(
+                        order.subList(0, split),
+                        order.subList(split - draw.whole(0, 1), order.size())),
+                    false)));
     return scenario.lasting(at + length).withFaults(faults);
   }
 

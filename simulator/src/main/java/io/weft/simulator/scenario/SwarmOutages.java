@@ -29,16 +29,17 @@ final class SwarmOutages {
 
   private Scenario add() {
     if (draw.chance(0.15)) {
-      restartDuring(new FaultSpec.Isolate(time(), OUTAGE_MILLIS, hosts(1)), true);
+      restartDuring(new FaultSpec(time(), OUTAGE_MILLIS, hosts(1), new Effect.Isolate()), true);
     }
     if (draw.chance(0.15)) {
       List<Integer> hosts = hosts(draw.whole(1, scenario.hosts().size()));
-      restartDuring(new FaultSpec.FullDisk(time(), OUTAGE_MILLIS, hosts), draw.chance(0.5));
+      restartDuring(
+          new FaultSpec(time(), OUTAGE_MILLIS, hosts, new Effect.FullDisk()), draw.chance(0.5));
     }
     if (scenario.hosts().size() == 2 && draw.chance(0.5)) {
       // Host 2 is the standby, and its new identity must take over.
       workload.add(new Work.SetVoters(2 * SECOND, List.of(), 0, 10 * SECOND));
-      faults.add(new FaultSpec.Wipe(time(), List.of(2)));
+      faults.add(new FaultSpec(time(), 0, List.of(2), new Effect.Wipe()));
     }
     faults.sort(Comparator.comparingLong(FaultSpec::atMillis));
     workload.sort(Comparator.comparingLong(Work::atMillis));
@@ -47,10 +48,10 @@ final class SwarmOutages {
 
   /** Restarts hosts during an outage, and attaches a container as soon as each agent is back. */
   private void restartDuring(FaultSpec outage, boolean reboot) {
-    List<Integer> hosts = FaultHosts.of(outage);
+    List<Integer> hosts = outage.hosts();
     long at = outage.atMillis() + draw.stepped(0, 4 * SECOND, 100);
     faults.add(outage);
-    faults.add(new FaultSpec.Crash(at, SECOND, hosts, reboot, false));
+    faults.add(new FaultSpec(at, SECOND, hosts, new Effect.Crash(reboot, false)));
     workload.add(new Work.Attach(at + 2 * SECOND, "blue", 1, hosts));
   }
 

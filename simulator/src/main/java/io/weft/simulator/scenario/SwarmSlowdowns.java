@@ -38,9 +38,8 @@ final class SwarmSlowdowns {
           draw.chance(0.5) ? hosts : draw.some(hosts, draw.whole(1, hosts.size()));
       boolean shared = draw.chance(0.5);
       long millicores = draw.logarithmic(2, 100) * (shared ? limited.size() : 1);
-      faults.add(
-          new FaultSpec.Cpu(
-              fromMillis, untilMillis - fromMillis, limited, millicores / 1e3, shared));
+      Effect quota = new Effect.Cpu(millicores / 1e3, shared);
+      faults.add(new FaultSpec(fromMillis, untilMillis - fromMillis, limited, quota));
     }
   }
 
@@ -57,13 +56,14 @@ final class SwarmSlowdowns {
       long at = fromMillis + step * (untilMillis - fromMillis) / (2 * STEPS);
       long lasts = untilMillis - at;
       int severity = 1 << step;
-      faults.add(
+      Effect effect =
           switch (kind) {
-            case SLOW_DISK -> new FaultSpec.SlowDisk(at, lasts, host, 100.0 * severity);
-            case DELAY -> new FaultSpec.Delay(at, lasts, host, 40L * severity);
-            case LOSS -> new FaultSpec.Loss(at, lasts, host, severity / 50.0);
-            default -> new FaultSpec.Cpu(at, lasts, host, 0.032 / severity, false);
-          });
+            case SLOW_DISK -> new Effect.SlowDisk(100.0 * severity);
+            case DELAY -> new Effect.Delay(40L * severity);
+            case LOSS -> new Effect.Loss(severity / 50.0);
+            default -> new Effect.Cpu(0.032 / severity, false);
+          };
+      faults.add(new FaultSpec(at, lasts, host, effect));
     }
   }
 }

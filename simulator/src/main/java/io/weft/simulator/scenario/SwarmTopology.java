@@ -75,7 +75,7 @@ final class SwarmTopology {
   private static Scenario pinned(Scenario scenario, int hosts) {
     return scenario.withFaults(
         scenario.faults().stream()
-            .filter(fault -> !(fault instanceof FaultSpec.Address move && move.host() <= hosts))
+            .filter(fault -> fault.kind() != FaultKind.ADDRESS || fault.hosts().getFirst() > hosts)
             .toList());
   }
 
@@ -89,9 +89,8 @@ final class SwarmTopology {
       next += lan.size();
       nats.add(nat(lan));
       if (draw.chance(0.3)) {
-        rebinds.add(
-            new FaultSpec.Rebind(
-                draw.stepped(0, scenario.durationMillis(), 100), lan.subList(0, 1)));
+        long at = draw.stepped(0, scenario.durationMillis(), 100);
+        rebinds.add(new FaultSpec(at, 0, lan.subList(0, 1), new Effect.Rebind()));
       }
     }
     return plus(scenario.withNats(nats), rebinds);
@@ -116,7 +115,7 @@ final class SwarmTopology {
     long at = scenario.endMillis() + RECOVERY_MILLIS;
     return plus(
         scenario.lasting(at + CHAIN_MILLIS),
-        List.of(new FaultSpec.Partition(at, CHAIN_MILLIS, groups, false)));
+        List.of(new FaultSpec(at, CHAIN_MILLIS, new Effect.Partition(groups, false))));
   }
 
   private static ScenarioHost asGateway(ScenarioHost host) {

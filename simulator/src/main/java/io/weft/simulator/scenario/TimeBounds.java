@@ -48,7 +48,7 @@ public record TimeBounds(
     List<Map<String, String>> overrides = new ArrayList<>();
     scenario.hosts().forEach(host -> overrides.add(host.config()));
     for (FaultSpec fault : scenario.faults()) {
-      if (fault instanceof FaultSpec.Upgrade upgrade) {
+      if (fault.effect() instanceof Effect.Upgrade upgrade) {
         overrides.add(upgrade.config());
       }
     }

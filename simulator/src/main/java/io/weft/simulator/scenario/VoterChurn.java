@@ -66,8 +66,9 @@ final class VoterChurn {
   private void change(long at, int leaver) {
     int count = draw.one(hosts.size() < 5 ? List.of(1, 3) : List.of(1, 3, 5));
     if (draw.chance(0.2)) {
-      faults.add(new FaultSpec.Leave(at, List.of(leaver)));
-      faults.add(new FaultSpec.Join(at + draw.whole(2, 10) * SECOND, List.of(leaver)));
+      faults.add(new FaultSpec(at, 0, List.of(leaver), new Effect.Leave()));
+      faults.add(
+          new FaultSpec(at + draw.whole(2, 10) * SECOND, 0, List.of(leaver), new Effect.Join()));
     } else if (draw.chance(0.1)) {
       workload.add(new Work.RemoveHost(at, leaver));
     } else if (draw.chance(0.5)) {
@@ -83,12 +84,12 @@ final class VoterChurn {
     List<Integer> rest = hosts.stream().filter(host -> !some.contains(host)).toList();
     return draw.one(
         List.of(
-            new FaultSpec.Isolate(at, millis, some),
-            new FaultSpec.Partition(at, millis, List.of(some, rest), draw.chance(0.5)),
-            new FaultSpec.Crash(at, millis, some, draw.chance(0.5), false),
-            new FaultSpec.Crash(at, SECOND, hosts, draw.chance(0.5), false),
-            new FaultSpec.Pause(at, millis, some),
-            new FaultSpec.FullDisk(at, millis, some),
-            new FaultSpec.SlowDisk(at, millis, some, draw.whole(50, 500))));
+            new FaultSpec(at, millis, some, new Effect.Isolate()),
+            new FaultSpec(at, millis, new Effect.Partition(List.of(some, rest), draw.chance(0.5))),
+            new FaultSpec(at, millis, some, new Effect.Crash(draw.chance(0.5), false)),
+            new FaultSpec(at, SECOND, hosts, new Effect.Crash(draw.chance(0.5), false)),
+            new FaultSpec(at, millis, some, new Effect.Pause()),
+            new FaultSpec(at, millis, some, new Effect.FullDisk()),
+            new FaultSpec(at, millis, some, new Effect.SlowDisk(draw.whole(50, 500)))));
   }
 }

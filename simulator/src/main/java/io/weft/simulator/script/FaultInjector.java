@@ -4,7 +4,7 @@ import io.weft.simulator.disk.DiskFault;
 import io.weft.simulator.fleet.ServiceStep;
 import io.weft.simulator.fleet.faults.NetworkFaults;
 import io.weft.simulator.network.HeldMessages;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
@@ -92,7 +92,7 @@ public final class FaultInjector {
   }
 
   private Span begin(FaultSpec fault, Runnable undo) {
-    return begin(new Span(fault.kind().key(), FaultHosts.of(fault), FaultText.brief(fault), undo));
+    return begin(new Span(fault.kind().key(), fault.hosts(), FaultText.brief(fault), undo));
   }
 
   private Span begin(Span span) {
@@ -126,7 +126,7 @@ public final class FaultInjector {
   /** Injects a network or clock fault. */
   public Runnable inject(FaultSpec fault) {
     Span span = begin(fault, () -> apply(fault, false));
-    if (fault instanceof FaultSpec.Partition partition && partition.oneWay()) {
+    if (fault.effect() instanceof Effect.Partition partition && partition.oneWay()) {
       span.text = FaultText.brief(fault) + ", one way" + trigger;
     }
     testbed.injecting(fault);
@@ -135,21 +135,20 @@ public final class FaultInjector {
   }
 
   /** Injects a clock jump whose backward steps, also the one that ends it, are slewed. */
-  public Runnable slew(FaultSpec.ClockJump jump) {
+  public Runnable slew(FaultSpec fault, long byMillis) {
     Span span =
-        begin(jump, () -> jump.hosts().forEach(host -> testbed.slewClock(host, -jump.byMillis())));
-    testbed.injecting(jump);
-    jump.hosts().forEach(host -> testbed.slewClock(host, jump.byMillis()));
+        begin(fault, () -> fault.hosts().forEach(host -> testbed.slewClock(host, -byMillis)));
+    testbed.injecting(fault);
+    fault.hosts().forEach(host -> testbed.slewClock(host, byMillis));
     return span.report("fault")::lift;
   }
 
   private void apply(FaultSpec fault, boolean on) {
-    switch (fault) {
-      case FaultSpec.ClockJump jump ->
-          jump.hosts()
-              .forEach(host -> testbed.clock(host).jump(on ? jump.byMillis() : -jump.byMillis()));
-      case FaultSpec.ClockDrift drift ->
-          drift.hosts().forEach(host -> drift(host, drift.rate(), on));
+    List<Integer> hosts = fault.hosts();
+    switch (fault.effect()) {
+      case Effect.ClockJump jump ->
+          hosts.forEach(host -> testbed.clock(host).jump(on ? jump.byMillis() : -jump.byMillis()));
+      case Effect.ClockDrift drift -> hosts.forEach(host -> drift(host, drift.rate(), on));
       default -> network.apply(fault, on);
     }
   }
@@ -175,7 +174,7 @@ public final class FaultInjector {
 
   private Runnable hold(int from, int to, Runnable onRelease) {
     HeldMessages held = testbed.environment().fabric().held();
-    testbed.injecting(new FaultSpec.Isolate(nowMillis(), 0, List.of(from)));
+    testbed.injecting(new FaultSpec(nowMillis(), 0, List.of(from), new Effect.Isolate()));
     held.hold(from, to, true);
     String text = "hold {from: " + from + ", to: " + to + "}";
     Runnable undo =
@@ -197,7 +196,7 @@ public final class FaultInjector {
 
   /** Pauses a running host until the last of its overlapping pauses ends. */
   public Runnable pause(int host) {
-    FaultSpec fault = new FaultSpec.Pause(nowMillis(), 0, List.of(host));
+    FaultSpec fault = new FaultSpec(nowMillis(), 0, List.of(host), new Effect.Pause());
     testbed.injecting(fault);
     if (active(PAUSE, host).isEmpty()) {
       testbed.pause(host, true);
@@ -267,7 +266,7 @@ public final class FaultInjector {
   private Span beginCrash(int host, String moment) {
     resume(host);
     active(CRASH, host).forEach(Span::end);
-    FaultSpec fault = new FaultSpec.Crash(nowMillis(), 0, List.of(host), false, false);
+    FaultSpec fault = new FaultSpec(nowMillis(), 0, List.of(host), new Effect.Crash(false, false));
     Span span = begin(fault, () -> restart(host));
     span.text += moment;
     if (testbed.running(host)) {

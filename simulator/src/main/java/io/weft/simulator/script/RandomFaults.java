@@ -1,5 +1,6 @@
 package io.weft.simulator.script;
 
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.RandomKind;
 import io.weft.simulator.scenario.Scenario;
@@ -52,7 +53,8 @@ public final class RandomFaults {
     plannedMillis = until;
     openedNanos = world.nowNanos();
     if (generates) {
-      FaultSpec window = new FaultSpec.Random(from, until, kinds, MEAN_INTERVAL_MILLIS);
+      FaultSpec window =
+          new FaultSpec(from, until - from, new Effect.Random(kinds, MEAN_INTERVAL_MILLIS));
       Scenario scenario = testbed.environment().scenario().withFaults(List.of(window));
       List<FaultSpec> generated = Scenarios.concrete(scenario, seeds.nextLong()).faults();
       if (generated.isEmpty()) {
@@ -78,13 +80,14 @@ public final class RandomFaults {
 
   private void inject(FaultSpec fault, long forMillis, boolean slewsClocks) {
     List<Runnable> undo =
-        switch (fault) {
-          case FaultSpec.Crash f -> onRunning(f.hosts(), injector::crash);
-          case FaultSpec.Pause f -> onRunning(f.hosts(), injector::pause);
-          case FaultSpec.ClockJump f when slewsClocks -> List.of(injector.slew(f));
+        switch (fault.effect()) {
+          case Effect.Crash _ -> onRunning(fault.hosts(), injector::crash);
+          case Effect.Pause _ -> onRunning(fault.hosts(), injector::pause);
+          case Effect.ClockJump jump when slewsClocks ->
+              List.of(injector.slew(fault, jump.byMillis()));
           // Scenarios lack the next two faults, so a plan stores each as its closest relative.
-          case FaultSpec.FullDisk f -> onRunning(f.hosts(), injector::failOrCrashAtSync);
-          case FaultSpec.Reorder f -> f.hosts().stream().flatMap(this::holdAllFrom).toList();
+          case Effect.FullDisk _ -> onRunning(fault.hosts(), injector::failOrCrashAtSync);
+          case Effect.Reorder _ -> fault.hosts().stream().flatMap(this::holdAllFrom).toList();
           default -> List.of(injector.inject(fault));
         };
     lifts.addAll(undo);

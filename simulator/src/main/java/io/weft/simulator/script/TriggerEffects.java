@@ -1,6 +1,7 @@
 package io.weft.simulator.script;
 
 import io.weft.simulator.application.Activity;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.script.Trigger.Action;
 import io.weft.simulator.script.Trigger.Direction;
@@ -44,39 +45,28 @@ record TriggerEffects(Testbed testbed, FaultInjector injector) {
   }
 
   private List<Runnable> inject(Trigger trigger, List<Integer> targets, List<Integer> pair) {
-    long now = testbed.stepper().nowNanos() / NANOS_PER_MILLI;
     double strength = trigger.strength();
     List<Integer> hosts = targets.stream().sorted().toList();
     // A cut needs a host on its other side.
     List<Integer> side = targets.stream().limit(trigger.hosts().size() - 1L).sorted().toList();
     List<Integer> rest = except(trigger, side);
     return switch (trigger.action()) {
-      case PARTITION -> one(new FaultSpec.Partition(now, 0, List.of(side, rest), false));
+      case PARTITION -> partition(List.of(side, rest), false);
       case ONE_WAY ->
-          one(
-              new FaultSpec.Partition(
-                  now,
-                  0,
-                  trigger.direction() == Direction.IN ? List.of(rest, side) : List.of(side, rest),
-                  true));
+          partition(
+              trigger.direction() == Direction.IN ? List.of(rest, side) : List.of(side, rest),
+              true);
       case BRIDGE ->
-          one(
-              new FaultSpec.Partition(
-                  now,
-                  0,
-                  pair.stream().map(host -> except(trigger, List.of(host))).toList(),
-                  false));
-      case DELAY ->
-          one(new FaultSpec.Delay(now, 0, hosts, (long) (20 * StrictMath.pow(250, strength))));
-      case LOSS -> one(new FaultSpec.Loss(now, 0, hosts, Math.round(5 + 75 * strength) / 100.0));
+          partition(pair.stream().map(host -> except(trigger, List.of(host))).toList(), false);
+      case DELAY -> one(hosts, new Effect.Delay((long) (20 * StrictMath.pow(250, strength))));
+      case LOSS -> one(hosts, new Effect.Loss(Math.round(5 + 75 * strength) / 100.0));
       case HOLD -> hold(side, trigger);
       case CRASH, QUICK_RESTART -> onRunning(targets, injector::crash);
       case CRASH_AT_SYNC -> onRunning(targets, injector::crashAtSync);
       case PAUSE -> onRunning(targets, injector::pause);
-      case CLOCK_JUMP ->
-          one(new FaultSpec.ClockJump(now, hosts, (long) (240_000 * (strength - 0.5))));
+      case CLOCK_JUMP -> one(hosts, new Effect.ClockJump((long) (240_000 * (strength - 0.5))));
       case CLOCK_DRIFT ->
-          one(new FaultSpec.ClockDrift(now, 0, hosts, Math.round(950 + 100 * strength) / 1000.0));
+          one(hosts, new Effect.ClockDrift(Math.round(950 + 100 * strength) / 1000.0));
     };
   }
 
@@ -84,8 +74,13 @@ record TriggerEffects(Testbed testbed, FaultInjector injector) {
     return trigger.hosts().stream().filter(host -> !hosts.contains(host)).sorted().toList();
   }
 
-  private List<Runnable> one(FaultSpec fault) {
-    return List.of(injector.inject(fault));
+  private List<Runnable> partition(List<List<Integer>> groups, boolean oneWay) {
+    return one(List.of(), new Effect.Partition(groups, oneWay));
+  }
+
+  private List<Runnable> one(List<Integer> hosts, Effect effect) {
+    long now = testbed.stepper().nowNanos() / NANOS_PER_MILLI;
+    return List.of(injector.inject(new FaultSpec(now, 0, hosts, effect)));
   }
 
   private List<Runnable> onRunning(List<Integer> hosts, Function<Integer, Runnable> fault) {

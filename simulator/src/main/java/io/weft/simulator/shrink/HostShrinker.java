@@ -1,6 +1,6 @@
 package io.weft.simulator.shrink;
 
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FeatureReferences;
 import io.weft.simulator.scenario.FeatureWork;
@@ -92,7 +92,7 @@ final class HostShrinker {
   }
 
   private static List<Integer> only(List<Integer> hosts, List<Integer> kept) {
-    return hosts.stream().filter(h -> h == FaultHosts.LEADER || kept.contains(h)).toList();
+    return hosts.stream().filter(h -> h == FaultSpec.LEADER || kept.contains(h)).toList();
   }
 
   private static List<List<Integer>> onlyGroups(List<List<Integer>> groups, List<Integer> kept) {
@@ -100,53 +100,37 @@ final class HostShrinker {
   }
 
   private static Optional<FaultSpec> narrowed(FaultSpec fault, List<Integer> kept) {
-    return switch (fault) {
-      case FaultSpec.Partition f -> {
-        List<List<Integer>> groups = onlyGroups(f.groups(), kept);
-        boolean whole = f.oneWay() && only(f.groups().getFirst(), kept).isEmpty();
-        yield groups.isEmpty() || whole
-            ? Optional.empty()
-            : Optional.of(new FaultSpec.Partition(f.atMillis(), f.forMillis(), groups, f.oneWay()));
-      }
-      case FaultSpec.Flap f -> {
-        List<List<Integer>> groups = onlyGroups(f.groups(), kept);
-        yield groups.isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                new FaultSpec.Flap(f.atMillis(), f.forMillis(), groups, f.periodMillis()));
-      }
-      case FaultSpec.Block f -> {
-        List<List<Integer>> groups = onlyGroups(f.between(), kept);
-        yield groups.size() < 2
-            ? Optional.empty()
-            : Optional.of(new FaultSpec.Block(f.atMillis(), f.forMillis(), groups, f.protocol()));
-      }
-      case FaultSpec.Address f -> kept.contains(f.host()) ? Optional.of(f) : Optional.empty();
-      case FaultSpec.Ring f -> Optional.of(f);
-      case FaultSpec.Random f -> Optional.of(f);
-      case FaultSpec f -> {
-        List<Integer> hosts = only(FaultHosts.of(f), kept);
-        yield hosts.isEmpty() ? Optional.empty() : Optional.of(FaultHosts.on(f, hosts));
-      }
-    };
+    List<Integer> hosts = only(fault.hosts(), kept);
+    List<List<Integer>> groups = onlyGroups(fault.effect().groups(), kept);
+    Effect effect =
+        switch (fault.effect()) {
+          case Effect.Partition e when e.oneWay() && only(e.groups().getFirst(), kept).isEmpty() ->
+              null;
+          case Effect.Partition e ->
+              groups.isEmpty() ? null : new Effect.Partition(groups, e.oneWay());
+          case Effect.Flap e -> groups.isEmpty() ? null : new Effect.Flap(groups, e.periodMillis());
+          case Effect.Block e -> groups.size() < 2 ? null : new Effect.Block(groups, e.protocol());
+          case Effect.Ring _, Effect.Random _ -> fault.effect();
+          default -> hosts.isEmpty() ? null : fault.effect();
+        };
+    return Optional.ofNullable(effect).map(fault.withHosts(hosts)::withEffect);
   }
 
   /** Weaker variants of a fault, largest reduction first. */
   static List<FaultSpec> milder(FaultSpec fault) {
     List<FaultSpec> milder = new ArrayList<>();
-    List<Integer> hosts = FaultHosts.of(fault);
+    List<Integer> hosts = fault.hosts();
     if (hosts.size() > 1) {
-      hosts.forEach(h -> milder.add(FaultHosts.on(fault, List.of(h))));
+      hosts.forEach(h -> milder.add(fault.withHosts(List.of(h))));
       hosts.forEach(
           h ->
               milder.add(
-                  FaultHosts.on(fault, hosts.stream().filter(other -> !other.equals(h)).toList())));
+                  fault.withHosts(hosts.stream().filter(other -> !other.equals(h)).toList())));
     }
-    if (fault instanceof FaultSpec.Crash f && (f.loseUnsynced() || f.tornWrite())) {
-      milder.add(new FaultSpec.Crash(f.atMillis(), f.forMillis(), f.hosts(), false, false));
+    if (fault.effect() instanceof Effect.Crash f && (f.loseUnsynced() || f.tornWrite())) {
+      milder.add(fault.withEffect(new Effect.Crash(false, false)));
       if (f.tornWrite()) {
-        milder.add(
-            new FaultSpec.Crash(f.atMillis(), f.forMillis(), f.hosts(), f.loseUnsynced(), false));
+        milder.add(fault.withEffect(new Effect.Crash(f.loseUnsynced(), false)));
       }
     }
     return milder;

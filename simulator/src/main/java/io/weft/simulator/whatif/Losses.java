@@ -1,7 +1,6 @@
 package io.weft.simulator.whatif;
 
 import io.weft.overlay.agent.routing.Routing;
-import io.weft.simulator.scenario.FaultHosts;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.ScenarioHost;
 import java.util.ArrayList;
@@ -60,11 +59,7 @@ final class Losses {
   }
 
   private static List<List<Integer>> sides(FaultSpec fault) {
-    return switch (fault) {
-      case FaultSpec.Block block -> block.between();
-      case FaultSpec.Partition partition -> partition.groups();
-      default -> List.of(FaultHosts.of(fault));
-    };
+    return fault.hosts().isEmpty() ? fault.effect().groups() : List.of(fault.hosts());
   }
 
   private static List<Object> traits(SteadyState state, ScenarioHost host) {

@@ -5,6 +5,7 @@ import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.simulator.fleet.Violation;
 import io.weft.simulator.fleet.run.Rehearsal;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Scenario;
@@ -60,17 +61,15 @@ final class SteadyState {
 
   /** A permanent crash or cut, moved to another time. */
   private static Optional<FaultSpec> permanent(FaultSpec fault, long atMillis) {
-    return fault.forMillis() > 0
+    Effect effect =
+        switch (fault.kind()) {
+          case CRASH -> new Effect.Crash(true, false);
+          case BLOCK, PARTITION, ISOLATE -> fault.effect();
+          default -> null;
+        };
+    return effect == null || fault.forMillis() > 0
         ? Optional.empty()
-        : Optional.ofNullable(
-            switch (fault) {
-              case FaultSpec.Crash f -> new FaultSpec.Crash(atMillis, 0, f.hosts(), true, false);
-              case FaultSpec.Block f -> new FaultSpec.Block(atMillis, 0, f.between(), f.protocol());
-              case FaultSpec.Partition f ->
-                  new FaultSpec.Partition(atMillis, 0, f.groups(), f.oneWay());
-              case FaultSpec.Isolate f -> new FaultSpec.Isolate(atMillis, 0, f.hosts());
-              default -> null;
-            });
+        : Optional.of(new FaultSpec(atMillis, 0, fault.hosts(), effect));
   }
 
   Scenario scenario() {

@@ -173,43 +173,45 @@ final class DrawnScenarios {
   }
 
   private FaultSpec fault(FaultKind kind, long at, long lasting, long duration) {
+    List<Integer> targets =
+        switch (kind) {
+          case PARTITION, RING, FLAP, BLOCK, RANDOM -> List.of();
+          case ADDRESS -> List.of(draw.one(hosts));
+          default -> some();
+        };
+    long millis = kind == FaultKind.RANDOM ? draw.stepped(at + 1, duration, 1) - at : lasting;
+    return new FaultSpec(at, kind.isInstantaneous() ? 0 : millis, targets, effect(kind));
+  }
+
+  private Effect effect(FaultKind kind) {
     return switch (kind) {
-      case PARTITION ->
-          new FaultSpec.Partition(at, lasting, groups(draw.whole(1, 3)), draw.chance(0.5));
-      case ISOLATE -> new FaultSpec.Isolate(at, lasting, some());
-      case RING -> new FaultSpec.Ring(at, lasting);
-      case FLAP ->
-          new FaultSpec.Flap(at, lasting, groups(draw.whole(1, 3)), draw.stepped(100, 1_000, 1));
-      case LOSS -> new FaultSpec.Loss(at, lasting, some(), random.nextDouble());
-      case DUPLICATE -> new FaultSpec.Duplicate(at, lasting, some(), 1);
-      case REORDER -> new FaultSpec.Reorder(at, lasting, some(), random.nextDouble() / 1_000_000);
-      case MTU -> new FaultSpec.Mtu(at, lasting, some(), 1_450);
-      case DELAY -> new FaultSpec.Delay(at, lasting, some(), draw.stepped(1, 60_000, 1));
-      case BLOCK ->
-          new FaultSpec.Block(
-              at, lasting, groups(2), draw.chance(0.5) ? Protocol.TCP : Protocol.UDP);
-      case CRASH -> new FaultSpec.Crash(at, lasting, some(), draw.chance(0.5), draw.chance(0.5));
-      case CPU ->
-          new FaultSpec.Cpu(at, lasting, some(), draw.whole(1, 4_000) / 1_000.0, draw.chance(0.5));
-      case PAUSE -> new FaultSpec.Pause(at, lasting, some());
-      case CLOCK_JUMP ->
-          new FaultSpec.ClockJump(at, some(), draw.stepped(-1_000_000, 1_000_000, 1));
-      case CLOCK_DRIFT -> new FaultSpec.ClockDrift(at, lasting, some(), 0.5 + random.nextDouble());
-      case SLOW_DISK ->
-          new FaultSpec.SlowDisk(at, lasting, some(), 1 + 1_000 * random.nextDouble());
-      case FULL_DISK -> new FaultSpec.FullDisk(at, lasting, some());
-      case CORRUPT_FILE -> new FaultSpec.CorruptFile(at, some(), "endpoints", draw.whole(1, 99));
-      case LEAVE -> new FaultSpec.Leave(at, some());
-      case JOIN -> new FaultSpec.Join(at, some());
-      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> new FaultSpec.DiskCopy(at, kind, some());
-      case REBIND -> new FaultSpec.Rebind(at, some());
-      case WIPE -> new FaultSpec.Wipe(at, some());
-      case UPGRADE -> new FaultSpec.Upgrade(at, some(), config());
-      case ADDRESS -> new FaultSpec.Address(at, draw.one(hosts), "10.0.0.44");
+      case PARTITION -> new Effect.Partition(groups(draw.whole(1, 3)), draw.chance(0.5));
+      case ISOLATE -> new Effect.Isolate();
+      case RING -> new Effect.Ring();
+      case FLAP -> new Effect.Flap(groups(draw.whole(1, 3)), draw.stepped(100, 1_000, 1));
+      case LOSS -> new Effect.Loss(random.nextDouble());
+      case DUPLICATE -> new Effect.Duplicate(1);
+      case REORDER -> new Effect.Reorder(random.nextDouble() / 1_000_000);
+      case MTU -> new Effect.Mtu(1_450);
+      case DELAY -> new Effect.Delay(draw.stepped(1, 60_000, 1));
+      case BLOCK -> new Effect.Block(groups(2), draw.chance(0.5) ? Protocol.TCP : Protocol.UDP);
+      case CRASH -> new Effect.Crash(draw.chance(0.5), draw.chance(0.5));
+      case CPU -> new Effect.Cpu(draw.whole(1, 4_000) / 1_000.0, draw.chance(0.5));
+      case PAUSE -> new Effect.Pause();
+      case CLOCK_JUMP -> new Effect.ClockJump(draw.stepped(-1_000_000, 1_000_000, 1));
+      case CLOCK_DRIFT -> new Effect.ClockDrift(0.5 + random.nextDouble());
+      case SLOW_DISK -> new Effect.SlowDisk(1 + 1_000 * random.nextDouble());
+      case FULL_DISK -> new Effect.FullDisk();
+      case CORRUPT_FILE -> new Effect.CorruptFile("endpoints", draw.whole(1, 99));
+      case LEAVE -> new Effect.Leave();
+      case JOIN -> new Effect.Join();
+      case SNAPSHOT, RESTORE, CLONE, MIGRATE -> new Effect.DiskCopy(kind);
+      case REBIND -> new Effect.Rebind();
+      case WIPE -> new Effect.Wipe();
+      case UPGRADE -> new Effect.Upgrade(config());
+      case ADDRESS -> new Effect.Address("10.0.0.44");
       case RANDOM ->
-          new FaultSpec.Random(
-              at,
-              draw.stepped(at + 1, duration, 1),
+          new Effect.Random(
               draw.some(List.of(RandomKind.values()), draw.whole(1, 5)),
               draw.stepped(100, 1_000, 1));
     };

@@ -213,7 +213,7 @@ class ScenarioFormatTest {
         .isNotEmpty()
         .allSatisfy(
             f -> {
-              assertThat(f).isNotInstanceOf(FaultSpec.Random.class);
+              assertThat(f.effect()).isNotInstanceOf(Effect.Random.class);
               assertThat(f.atMillis()).isBetween(5_000L, 60_000L);
               assertThat(f.endMillis()).isLessThanOrEqualTo(60_000L);
             });
@@ -292,9 +292,12 @@ class ScenarioFormatTest {
             """);
     assertThat(scenario.faults())
         .containsExactly(
-            new FaultSpec.Crash(20_000, 2_000, List.of(FaultHosts.LEADER, 3), false, false),
-            new FaultSpec.Crash(30_000, 2_000, List.of(FaultHosts.LEADER, 3), false, false),
-            new FaultSpec.Crash(40_000, 2_000, List.of(FaultHosts.LEADER, 3), false, false));
+            new FaultSpec(
+                20_000, 2_000, List.of(FaultSpec.LEADER, 3), new Effect.Crash(false, false)),
+            new FaultSpec(
+                30_000, 2_000, List.of(FaultSpec.LEADER, 3), new Effect.Crash(false, false)),
+            new FaultSpec(
+                40_000, 2_000, List.of(FaultSpec.LEADER, 3), new Effect.Crash(false, false)));
     assertThat(valid(Scenarios.write(scenario))).isEqualTo(scenario);
     assertThat(
             errors(
@@ -339,8 +342,7 @@ class ScenarioFormatTest {
     Scenario scenario =
         valid(
             "hosts: 3\nduration: 50s\nfaults: [{at: 5s, upgrade: {hosts: [1, 2, 3], config: {}}}]\n");
-    assertThat(scenario.lastFaultEndMillis())
-        .isEqualTo(5_000 + 3 * FaultSpec.Upgrade.ROLLING_MILLIS);
+    assertThat(scenario.lastFaultEndMillis()).isEqualTo(5_000 + 3 * Effect.Upgrade.ROLLING_MILLIS);
   }
 
   /** The same holds if the scenario's duration ends before the upgrade does. */
@@ -349,7 +351,7 @@ class ScenarioFormatTest {
     Scenario scenario =
         valid(
             "hosts: 3\nduration: 10s\nfaults: [{at: 9s, upgrade: {hosts: [1, 2, 3], config: {}}}]\n");
-    assertThat(scenario.endMillis()).isEqualTo(9_000 + 3 * FaultSpec.Upgrade.ROLLING_MILLIS);
+    assertThat(scenario.endMillis()).isEqualTo(9_000 + 3 * Effect.Upgrade.ROLLING_MILLIS);
     assertThat(valid("hosts: 3\nduration: 10s\n").endMillis()).isEqualTo(10_000);
   }
 

@@ -3,6 +3,7 @@ package io.weft.simulator.shrink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.simulator.fleet.Violation;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.ScenarioResult;
@@ -29,17 +30,17 @@ class ShrinkerTest {
   private static Optional<Violation> pretended(Scenario scenario) {
     boolean there = scenario.hosts().stream().filter(h -> h.number() <= 2).count() == 2;
     for (FaultSpec fault : scenario.faults()) {
-      if (there && fault instanceof FaultSpec.Crash c && c.hosts().contains(2)) {
+      if (there && fault.effect() instanceof Effect.Crash && fault.hosts().contains(2)) {
         boolean cut =
             scenario.faults().stream()
                 .anyMatch(
                     f ->
-                        f instanceof FaultSpec.Partition p
-                            && p.atMillis() <= c.atMillis()
-                            && p.endMillis() >= c.atMillis()
+                        f.effect() instanceof Effect.Partition p
+                            && f.atMillis() <= fault.atMillis()
+                            && f.endMillis() >= fault.atMillis()
                             && p.groups().stream().noneMatch(g -> g.contains(1) && g.contains(2)));
         if (cut) {
-          return Optional.of(new Violation("INV-IPAM-1", c.atMillis() * 1_000_000, "seen"));
+          return Optional.of(new Violation("INV-IPAM-1", fault.atMillis() * 1_000_000, "seen"));
         }
       }
     }
@@ -54,9 +55,12 @@ class ShrinkerTest {
             java.util.stream.Stream.concat(
                     random.faults().stream(),
                     java.util.stream.Stream.of(
-                        new FaultSpec.Partition(
-                            20_000, 10_000, List.of(List.of(1, 3), List.of(2)), false),
-                        new FaultSpec.Crash(25_000, 5_000, List.of(1, 2, 3), true, true)))
+                        new FaultSpec(
+                            20_000,
+                            10_000,
+                            new Effect.Partition(List.of(List.of(1, 3), List.of(2)), false)),
+                        new FaultSpec(
+                            25_000, 5_000, List.of(1, 2, 3), new Effect.Crash(true, true))))
                 .toList());
     Shrinker.Shrunk shrunk =
         Shrinker.shrink(large, pretended(large).orElseThrow(), ShrinkerTest::pretended, () -> true);

@@ -4,6 +4,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.InputException;
 import io.weft.overlay.input.InputText;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Overrides;
 import io.weft.simulator.scenario.Scenario;
@@ -146,9 +147,9 @@ public final class ScenarioOption {
 
   private static boolean isolatesLastHost(FaultSpec fault, Scenario scenario) {
     List<List<Integer>> groups =
-        switch (fault) {
-          case FaultSpec.Partition partition when !partition.oneWay() -> partition.groups();
-          case FaultSpec.Flap flap -> flap.groups();
+        switch (fault.effect()) {
+          case Effect.Partition partition when !partition.oneWay() -> partition.groups();
+          case Effect.Flap flap -> flap.groups();
           default -> List.of();
         };
     int last = scenario.hosts().getLast().number();

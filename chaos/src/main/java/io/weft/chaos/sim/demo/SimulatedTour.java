@@ -6,6 +6,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.DemoSimulation;
 import io.weft.simulator.fleet.run.Rehearsal;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import java.net.InetAddress;
 import java.util.List;
@@ -102,7 +103,7 @@ final class SimulatedTour {
 
   private String cutOffLast() {
     int last = hosts.getLast();
-    cluster.schedule(new FaultSpec.Isolate(cluster.nowMillis(), 0, List.of(last)));
+    cluster.schedule(new FaultSpec(cluster.nowMillis(), 0, List.of(last), new Effect.Isolate()));
     String seen =
         awaitPairs(
             "host " + last + " is isolated, and failed on both sides",

@@ -4,6 +4,7 @@ import io.weft.gossip.PeerAddress;
 import io.weft.node.api.internal.TopologyHostView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.simulator.network.NatProfile;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Protocol;
 import io.weft.simulator.whatif.Summaries;
@@ -107,7 +108,7 @@ final class SnapshotUnderlay {
         hosts.numbers(
             hosts.views().stream().filter(host -> !host.present()).map(TopologyHostView::id));
     if (!down.isEmpty()) {
-      faults.add(new FaultSpec.Crash(atMillis, 0, down, true, false));
+      faults.add(new FaultSpec(atMillis, 0, down, new Effect.Crash(true, false)));
     }
     for (TopologyHostView host : hosts.present().toList()) {
       Stream<String> withoutUdp = Stream.empty();
@@ -129,7 +130,9 @@ final class SnapshotUnderlay {
     return others.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new FaultSpec.Block(
-                atMillis, 0, List.of(List.of(hosts.of(host).number()), others), protocol));
+            new FaultSpec(
+                atMillis,
+                0,
+                new Effect.Block(List.of(List.of(hosts.of(host).number()), others), protocol)));
   }
 }

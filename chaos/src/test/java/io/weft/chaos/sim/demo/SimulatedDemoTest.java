@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.cli.WeftMain;
 import io.weft.simulator.fleet.run.Rehearsal;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -51,7 +52,8 @@ final class SimulatedDemoTest {
               (name, ok, _, _) -> {
                 steps.add(name + " " + ok);
                 if (name.equals("attach")) {
-                  cluster.schedule(new FaultSpec.Isolate(cluster.nowMillis(), 0, List.of(2)));
+                  cluster.schedule(
+                      new FaultSpec(cluster.nowMillis(), 0, List.of(2), new Effect.Isolate()));
                   assertThat(cluster.advance(1)).isEmpty();
                 }
               });

@@ -14,6 +14,7 @@ import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersView;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.simulator.network.NatProfile;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Protocol;
 import io.weft.simulator.scenario.Scenario;
@@ -158,9 +159,9 @@ final class ClusterSnapshotTest {
     List<List<Integer>> pair = List.of(List.of(2), List.of(1));
     assertThat(snapshot().scenario().faults())
         .containsExactly(
-            new FaultSpec.Crash(30_000, 0, List.of(3), true, false),
-            new FaultSpec.Block(30_000, 0, pair, Protocol.TCP),
-            new FaultSpec.Block(30_000, 0, pair, Protocol.UDP));
+            new FaultSpec(30_000, 0, List.of(3), new Effect.Crash(true, false)),
+            new FaultSpec(30_000, 0, new Effect.Block(pair, Protocol.TCP)),
+            new FaultSpec(30_000, 0, new Effect.Block(pair, Protocol.UDP)));
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.weft.simulator.fleet.checks;
 import io.weft.simulator.fleet.model.Disruptions;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
-import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.Scenario;
 import io.weft.simulator.scenario.Work;
 import java.util.ArrayDeque;
@@ -49,7 +49,9 @@ public final class LoadMonitor {
             && scenario.latecomers().isEmpty()
             && scenario.faults().stream()
                 .noneMatch(
-                    f -> f instanceof FaultSpec.Upgrade upgrade && !upgrade.config().isEmpty());
+                    f ->
+                        f.effect() instanceof Effect.Upgrade upgrade
+                            && !upgrade.config().isEmpty());
     builtNanos =
         Stream.of(Work.Attach.class, Work.CreateService.class, Work.SetVoters.class)
             .<Work>flatMap(kind -> scenario.steps(kind).stream())
@@ -88,8 +90,9 @@ public final class LoadMonitor {
 
   /** Whether a fault excuses high CPU use. A CPU quota with enough headroom does not. */
   private boolean disturbs(Disruptions.Disruption fault) {
-    return !(fault.fault() instanceof FaultSpec.Cpu quota)
-        || quota.coresPerHost() <= TOLERANCE * idleCores;
+    int hosts = fault.fault().hosts().size();
+    return !(fault.fault().effect() instanceof Effect.Cpu quota)
+        || quota.cores() / (quota.shared() ? hosts : 1) <= TOLERANCE * idleCores;
   }
 
   private void check(long nowNanos, double cores) {

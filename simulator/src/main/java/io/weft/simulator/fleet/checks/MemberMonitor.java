@@ -12,7 +12,7 @@ import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.fleet.model.Intruder;
-import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.Effect;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -75,7 +75,7 @@ final class MemberMonitor {
                 0,
                 d ->
                     d.names(subject.number)
-                        && d.fault() instanceof FaultSpec.ClockJump jump
+                        && d.fault().effect() instanceof Effect.ClockJump jump
                         && jump.byMillis() < 0);
   }
 

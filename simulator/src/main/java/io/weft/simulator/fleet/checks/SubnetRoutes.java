@@ -14,7 +14,7 @@ import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import java.net.InetAddress;
@@ -160,10 +160,10 @@ public final class SubnetRoutes {
     boolean erases =
         fault.kind() == FaultKind.RESTORE
             || fault.kind() == FaultKind.LEAVE
-            || (fault instanceof FaultSpec.CorruptFile corrupt
+            || (fault.effect() instanceof Effect.CorruptFile corrupt
                 && corrupt.file().equals("endpoints"));
     return erases
         && FleetHost.millis(fault.atMillis()) <= fleet.world().nowNanos()
-        && FaultHosts.of(fault).stream().anyMatch(h -> h == host.number || h == FaultHosts.LEADER);
+        && fault.hosts().stream().anyMatch(h -> h == host.number || h == FaultSpec.LEADER);
   }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.RelayGraph;
 import io.weft.simulator.history.FaultSpan;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
@@ -26,13 +26,13 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
         && !fleet.hosts().stream().allMatch(host -> host.kernel().paths().allHome())) {
       value.put(FaultSpan.DETOURS, true);
     }
-    switch (fault) {
-      case FaultSpec.Partition f -> lines.name(value.putArray("groups"), f.groups());
-      case FaultSpec.Flap f -> lines.name(value.putArray("groups"), f.groups());
-      case FaultSpec.Block f ->
+    switch (fault.effect()) {
+      case Effect.Partition _, Effect.Flap _ ->
+          lines.name(value.putArray("groups"), fault.effect().groups());
+      case Effect.Block block ->
           lines.nameHosts(
-              value.putArray("hosts"), f.between().stream().flatMap(List::stream).toList());
-      default -> lines.nameHosts(value.putArray("hosts"), FaultHosts.of(fault));
+              value.putArray("hosts"), block.groups().stream().flatMap(List::stream).toList());
+      default -> lines.nameHosts(value.putArray("hosts"), fault.hosts());
     }
     fleet.history().fault(lines.kind(), value);
     return lines;
@@ -55,15 +55,6 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
                             || other.is(FaultKind.LOSS, FaultKind.DELAY)));
   }
 
-  /** False for an instantaneous fault. */
-  boolean lasts() {
-    return switch (fault.kind()) {
-      case CLOCK_JUMP, CORRUPT_FILE, LEAVE, JOIN, WIPE, UPGRADE, ADDRESS -> false;
-      case SNAPSHOT, RESTORE, CLONE, MIGRATE, REBIND -> false;
-      default -> true;
-    };
-  }
-
   void lifted() {
     fleet.history().fault("lifted", value(FaultSpan.LIFTS));
   }
@@ -73,20 +64,19 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
   }
 
   private String kind() {
-    return switch (fault) {
-      case FaultSpec.Crash f when f.loseUnsynced() || f.tornWrite() -> "powercut";
-      case FaultSpec.Crash _ -> "kill";
-      case FaultSpec.Block f -> f.protocol() == Protocol.TCP ? "partition-tcp" : "partition-udp";
-      case FaultSpec.ClockJump _, FaultSpec.ClockDrift _ -> "clock-wrong";
-      case FaultSpec.Loss _ -> "messages-lost";
-      case FaultSpec.SlowDisk _ -> "slow";
-      case FaultSpec.FullDisk _ -> "full";
-      case FaultSpec.CorruptFile _ -> "bitrot";
-      case FaultSpec.DiskCopy f
-          when f.kind() == FaultKind.RESTORE || f.kind() == FaultKind.MIGRATE ->
+    return switch (fault.effect()) {
+      case Effect.Crash f when f.loseUnsynced() || f.tornWrite() -> "powercut";
+      case Effect.Crash _ -> "kill";
+      case Effect.Block f -> f.protocol() == Protocol.TCP ? "partition-tcp" : "partition-udp";
+      case Effect.ClockJump _, Effect.ClockDrift _ -> "clock-wrong";
+      case Effect.Loss _ -> "messages-lost";
+      case Effect.SlowDisk _ -> "slow";
+      case Effect.FullDisk _ -> "full";
+      case Effect.CorruptFile _ -> "bitrot";
+      case Effect.DiskCopy f when f.kind() == FaultKind.RESTORE || f.kind() == FaultKind.MIGRATE ->
           "powercut";
-      case FaultSpec.Upgrade _ -> "roll";
-      case FaultSpec.Address _ -> "renumber";
+      case Effect.Upgrade _ -> "roll";
+      case Effect.Address _ -> "renumber";
       default -> fault.kind().key();
     };
   }

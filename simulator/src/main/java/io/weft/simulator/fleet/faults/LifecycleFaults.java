@@ -6,7 +6,7 @@ import io.weft.overlay.request.Reply;
 import io.weft.simulator.fleet.checks.InvariantMonitor;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
-import io.weft.simulator.scenario.FaultSpec;
+import io.weft.simulator.scenario.Effect;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -33,7 +33,7 @@ final class LifecycleFaults {
     this.random = fleet.world().random().stream("nemesis", 0);
   }
 
-  void crash(FleetHost host, FaultSpec.Crash f, Consumer<Runnable> onHeal) {
+  void crash(FleetHost host, Effect.Crash f, boolean permanent, Consumer<Runnable> onHeal) {
     if (!host.running()) {
       skip(host, "crash");
       return;
@@ -51,7 +51,7 @@ final class LifecycleFaults {
                 host.crash(silently);
               }
             });
-    if (f.forMillis() == 0) {
+    if (permanent) {
       gone.add(host.number);
       fleet.disruptions().silence(host);
     } else {
@@ -111,9 +111,9 @@ final class LifecycleFaults {
     fleet.world().after(RESTART_NANOS, () -> restart(host));
   }
 
-  void upgrade(FaultSpec.Upgrade f) {
+  void upgrade(List<Integer> hosts, Effect.Upgrade f) {
     long delay = 0;
-    for (int number : f.hosts()) {
+    for (int number : hosts) {
       FleetHost host = fleet.host(number);
       fleet
           .world()
@@ -129,7 +129,7 @@ final class LifecycleFaults {
                   skip(host, "the restart for an upgrade");
                 }
               });
-      delay += FleetHost.millis(FaultSpec.Upgrade.ROLLING_MILLIS);
+      delay += FleetHost.millis(Effect.Upgrade.ROLLING_MILLIS);
     }
   }
 
@@ -138,8 +138,7 @@ final class LifecycleFaults {
     fleet.world().after(RESTART_NANOS + random.nextLong(RESTART_NANOS), () -> restart(host));
   }
 
-  void readdress(FaultSpec.Address f) {
-    FleetHost host = fleet.host(f.host());
+  void readdress(FleetHost host, Effect.Address f) {
     PeerAddress to = PeerAddress.parse(f.to() + ":" + host.address().port());
     if (fleet.fabric().addressing().hostAt(host.number, to.ip()) != 0) {
       fleet.note("skipped: the address " + f.to() + " is another host's");
@@ -156,7 +155,7 @@ final class LifecycleFaults {
   }
 
   /** The corruption becomes visible at the next start. */
-  void corrupt(FleetHost host, FaultSpec.CorruptFile f) {
+  void corrupt(FleetHost host, Effect.CorruptFile f) {
     if (host.disk().identity == null) {
       skip(host, "the corruption of a file");
     } else if (f.file().equals("endpoints")) {

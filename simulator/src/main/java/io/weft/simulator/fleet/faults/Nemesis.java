@@ -8,13 +8,14 @@ import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.fleet.model.TunnelProbes;
 import io.weft.simulator.network.Fabric;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
 import io.weft.simulator.scenario.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Injects the scenario's faults and heals each independently. */
@@ -87,17 +88,17 @@ public final class Nemesis {
     fleet.disruptions().injected(fault);
     strike(fault);
     FaultLines lines = FaultLines.struck(fleet, fault, ++struck);
-    if (lines.lasts()) {
-      lift(fault, lines::lifted);
-    } else {
+    if (fault.kind().isInstantaneous()) {
       lines.lifted();
+    } else {
+      lift(fault, lines::lifted);
     }
   }
 
   /** Resolves the leader placeholder; returns null if there is no leader. */
   private @Nullable FaultSpec resolveLeader(FaultSpec fault) {
-    List<Integer> named = FaultHosts.of(fault);
-    if (!named.contains(FaultHosts.LEADER)) {
+    List<Integer> named = fault.hosts();
+    if (!named.contains(FaultSpec.LEADER)) {
       return fault;
     }
     NodeId leads = monitor.truth().lastLeader();
@@ -105,9 +106,8 @@ public final class Nemesis {
     if (leader == null || !leader.running()) {
       return null;
     }
-    return FaultHosts.on(
-        fault,
-        named.stream().map(h -> h == FaultHosts.LEADER ? leader.number : h).distinct().toList());
+    return fault.withHosts(
+        named.stream().map(h -> h == FaultSpec.LEADER ? leader.number : h).distinct().toList());
   }
 
   /** Heals all active faults. Permanently crashed hosts stay down. */
@@ -142,56 +142,61 @@ public final class Nemesis {
   }
 
   private void strike(FaultSpec fault) {
-    switch (fault) {
-      case FaultSpec.Partition _, FaultSpec.Isolate _, FaultSpec.Ring _ -> applyDuring(fault);
-      case FaultSpec.Flap f -> flap(f);
-      case FaultSpec.Mtu f -> probeDuring(f, fabric.tunnelFaults().narrow(f.hosts(), f.bytes()));
-      case FaultSpec.Block f when f.protocol() == Protocol.ESP ->
-          probeDuring(f, fabric.tunnelFaults().blockEsp(network.pairs(f)));
-      case FaultSpec.Block _, FaultSpec.Loss _, FaultSpec.Delay _ -> applyDuring(fault);
-      case FaultSpec.Duplicate _, FaultSpec.Reorder _ -> applyDuring(fault);
-      case FaultSpec.Crash f ->
-          f.hosts().forEach(h -> lifecycle.crash(fleet.host(h), f, heal -> lift(f, heal)));
-      case FaultSpec.Pause f -> {
-        pause(f, true);
-        lift(f, () -> pause(f, false));
+    List<Integer> hosts = fault.hosts();
+    switch (fault.effect()) {
+      case Effect.Partition _, Effect.Isolate _, Effect.Ring _ -> applyDuring(fault);
+      case Effect.Flap e -> flap(fault, e.periodMillis());
+      case Effect.Mtu e -> probeDuring(fault, fabric.tunnelFaults().narrow(hosts, e.bytes()));
+      case Effect.Block e when e.protocol() == Protocol.ESP ->
+          probeDuring(fault, fabric.tunnelFaults().blockEsp(network.pairs(fault)));
+      case Effect.Block _, Effect.Loss _, Effect.Delay _ -> applyDuring(fault);
+      case Effect.Duplicate _, Effect.Reorder _ -> applyDuring(fault);
+      case Effect.Crash e ->
+          each(
+              fault, h -> lifecycle.crash(h, e, fault.forMillis() == 0, heal -> lift(fault, heal)));
+      case Effect.Pause _ -> {
+        pause(fault, true);
+        lift(fault, () -> pause(fault, false));
       }
-      case FaultSpec.ClockJump f ->
-          f.hosts().forEach(h -> fleet.host(h).clock().jump(f.byMillis()));
-      case FaultSpec.ClockDrift f -> {
-        f.hosts().forEach(h -> drift(fleet.host(h), f.rate()));
-        lift(f, () -> f.hosts().forEach(h -> drift(fleet.host(h), 1 / f.rate())));
+      case Effect.ClockJump e -> each(fault, h -> h.clock().jump(e.byMillis()));
+      case Effect.ClockDrift e -> {
+        each(fault, h -> drift(h, e.rate()));
+        lift(fault, () -> each(fault, h -> drift(h, 1 / e.rate())));
       }
-      case FaultSpec.SlowDisk f -> {
-        f.hosts().forEach(h -> fleet.host(h).disk().slow(f.factor(), true));
-        lift(f, () -> f.hosts().forEach(h -> fleet.host(h).disk().slow(f.factor(), false)));
+      case Effect.SlowDisk e -> {
+        each(fault, h -> h.disk().slow(e.factor(), true));
+        lift(fault, () -> each(fault, h -> h.disk().slow(e.factor(), false)));
       }
-      case FaultSpec.Cpu f -> limitCpu(f);
-      case FaultSpec.FullDisk f -> {
-        f.hosts().forEach(h -> fleet.host(h).disk().full(true));
-        lift(f, () -> f.hosts().forEach(h -> freeDisk(fleet.host(h))));
+      case Effect.Cpu e -> limitCpu(fault, e);
+      case Effect.FullDisk _ -> {
+        each(fault, h -> h.disk().full(true));
+        lift(fault, () -> each(fault, this::freeDisk));
       }
-      case FaultSpec.CorruptFile f -> f.hosts().forEach(h -> lifecycle.corrupt(fleet.host(h), f));
-      case FaultSpec.Leave f -> f.hosts().forEach(h -> lifecycle.leave(fleet.host(h)));
-      case FaultSpec.Join f -> f.hosts().forEach(h -> lifecycle.join(fleet.host(h)));
-      case FaultSpec.DiskCopy f -> f.hosts().forEach(h -> copies.inject(f.kind(), fleet.host(h)));
-      case FaultSpec.Wipe f -> f.hosts().forEach(h -> lifecycle.wipe(fleet.host(h)));
-      case FaultSpec.Rebind f -> f.hosts().forEach(this::rebind);
-      case FaultSpec.Upgrade f -> lifecycle.upgrade(f);
-      case FaultSpec.Address f -> lifecycle.readdress(f);
-      case FaultSpec.Random f -> fleet.note("random faults must be expanded before a run");
+      case Effect.CorruptFile e -> each(fault, h -> lifecycle.corrupt(h, e));
+      case Effect.Leave _ -> each(fault, lifecycle::leave);
+      case Effect.Join _ -> each(fault, lifecycle::join);
+      case Effect.DiskCopy e -> each(fault, h -> copies.inject(e.kind(), h));
+      case Effect.Wipe _ -> each(fault, lifecycle::wipe);
+      case Effect.Rebind _ -> hosts.forEach(this::rebind);
+      case Effect.Upgrade e -> lifecycle.upgrade(hosts, e);
+      case Effect.Address e -> each(fault, h -> lifecycle.readdress(h, e));
+      case Effect.Random _ -> fleet.note("random faults must be expanded before a run");
     }
   }
 
-  private void pause(FaultSpec.Pause fault, boolean on) {
-    fault.hosts().forEach(h -> fleet.host(h).turns().pause(on));
+  private void each(FaultSpec fault, Consumer<FleetHost> action) {
+    fault.hosts().forEach(h -> action.accept(fleet.host(h)));
+  }
+
+  private void pause(FaultSpec fault, boolean on) {
+    each(fault, h -> h.turns().pause(on));
     monitor.measures().detection().update();
   }
 
-  private void limitCpu(FaultSpec.Cpu fault) {
-    CpuQuota shared = new CpuQuota(fault.cores());
+  private void limitCpu(FaultSpec fault, Effect.Cpu cpu) {
+    CpuQuota shared = new CpuQuota(cpu.cores());
     for (int host : fault.hosts()) {
-      CpuQuota quota = fault.shared() ? shared : new CpuQuota(fault.cores());
+      CpuQuota quota = cpu.shared() ? shared : new CpuQuota(cpu.cores());
       fleet.host(host).cpu().limit(quota, true);
       lift(fault, () -> fleet.host(host).cpu().limit(quota, false));
     }
@@ -233,7 +238,7 @@ public final class Nemesis {
     }
   }
 
-  private void flap(FaultSpec.Flap f) {
+  private void flap(FaultSpec f, long periodMillis) {
     boolean[] state = {false, false}; // active, finished
     Runnable[] tick = new Runnable[1];
     tick[0] =
@@ -241,7 +246,7 @@ public final class Nemesis {
           if (!state[1]) {
             state[0] = !state[0];
             apply(f, state[0]);
-            fleet.world().after(f.periodMillis() * NANOS_PER_MILLI / 2, tick[0]::run);
+            fleet.world().after(periodMillis * NANOS_PER_MILLI / 2, tick[0]::run);
           }
         };
     tick[0].run();

@@ -5,6 +5,7 @@ import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.network.Fabric;
 import io.weft.simulator.network.PathFaults;
 import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Protocol;
 import io.weft.simulator.scenario.ScenarioHost;
@@ -24,22 +25,22 @@ public final class NetworkFaults {
 
   /** Adds or removes a fault's effect. */
   public void apply(FaultSpec fault, boolean on) {
-    switch (fault) {
-      case FaultSpec.Partition _, FaultSpec.Isolate _, FaultSpec.Ring _, FaultSpec.Flap _ ->
+    List<Integer> hosts = fault.hosts();
+    switch (fault.effect()) {
+      case Effect.Partition _, Effect.Isolate _, Effect.Ring _, Effect.Flap _ ->
           cut(fault, PathFaults.Scope.BOTH, on);
-      case FaultSpec.Block f when f.protocol() != Protocol.ESP ->
-          cut(f, f.protocol() == Protocol.UDP ? PathFaults.Scope.UDP : PathFaults.Scope.TCP, on);
-      case FaultSpec.Loss f -> f.hosts().forEach(h -> fabric.faults().loss(h, f.rate(), on));
-      case FaultSpec.Duplicate f ->
-          f.hosts().forEach(h -> fabric.faults().duplicate(h, f.rate(), on));
-      case FaultSpec.Reorder f -> f.hosts().forEach(h -> fabric.faults().reorder(h, f.rate(), on));
-      case FaultSpec.Delay f ->
-          f.hosts()
-              .forEach(
-                  h ->
-                      fabric
-                          .faults()
-                          .delay(h, FleetHost.millis(on ? f.byMillis() : -f.byMillis())));
+      case Effect.Block f when f.protocol() != Protocol.ESP ->
+          cut(
+              fault,
+              f.protocol() == Protocol.UDP ? PathFaults.Scope.UDP : PathFaults.Scope.TCP,
+              on);
+      case Effect.Loss f -> hosts.forEach(h -> fabric.faults().loss(h, f.rate(), on));
+      case Effect.Duplicate f -> hosts.forEach(h -> fabric.faults().duplicate(h, f.rate(), on));
+      case Effect.Reorder f -> hosts.forEach(h -> fabric.faults().reorder(h, f.rate(), on));
+      case Effect.Delay f -> {
+        long nanos = FleetHost.millis(on ? f.byMillis() : -f.byMillis());
+        hosts.forEach(h -> fabric.faults().delay(h, nanos));
+      }
       default -> throw new IllegalArgumentException("not a network fault: " + fault);
     }
   }

@@ -2,7 +2,7 @@ package io.weft.simulator.fleet.model;
 
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.scenario.Cuts;
-import io.weft.simulator.scenario.FaultHosts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Protocol;
@@ -33,12 +33,12 @@ public final class Disruptions {
     }
 
     public boolean names(int host) {
-      return FaultHosts.of(fault).contains(host);
+      return fault.hosts().contains(host);
     }
 
     public boolean blocks(Protocol protocol, int from, int to) {
       return cuts.test(from, to)
-          && (!(fault instanceof FaultSpec.Block block) || block.protocol() == protocol);
+          && (!(fault.effect() instanceof Effect.Block block) || block.protocol() == protocol);
     }
 
     public boolean separates(Protocol protocol, int one, int other) {
@@ -47,7 +47,7 @@ public final class Disruptions {
 
     /** Whether the fault takes away its hosts' data planes, addresses or memberships. */
     public boolean losesHost() {
-      return fault instanceof FaultSpec.Crash crash
+      return fault.effect() instanceof Effect.Crash crash
           ? crash.loseUnsynced() || crash.tornWrite()
           : is(
               FaultKind.WIPE,

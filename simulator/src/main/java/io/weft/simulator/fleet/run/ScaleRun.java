@@ -9,6 +9,7 @@ import io.weft.simulator.fleet.model.CpuQuota;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.scenario.Cuts;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +174,7 @@ public final class ScaleRun {
     openTunnels(victims);
     fleet.hosts().forEach(host -> host.cpu().limit(new CpuQuota(CORES_PER_AGENT), true));
     inject(
-        new FaultSpec.Crash(nowMillis(), 0, List.copyOf(victims), true, false),
+        new FaultSpec(nowMillis(), 0, List.copyOf(victims), new Effect.Crash(true, false)),
         (observer, peer) -> !victims.contains(observer) && victims.contains(peer));
     run.converge(Convergence.Extent.ALL, true);
   }
@@ -200,7 +201,7 @@ public final class ScaleRun {
 
   private void partition() {
     var halves = ScaleScenario.groups(1, fleet.hosts().size(), half());
-    var fault = new FaultSpec.Partition(nowMillis(), PARTITION_MILLIS, halves, false);
+    var fault = new FaultSpec(nowMillis(), PARTITION_MILLIS, new Effect.Partition(halves, false));
     inject(fault, Cuts.of(fault, fleet.scenario().hosts()));
     run.looking(FleetHost.millis(fault.endMillis()));
   }

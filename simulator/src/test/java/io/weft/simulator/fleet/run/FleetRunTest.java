@@ -14,6 +14,7 @@ import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.Expect;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.NetworkSpec;
@@ -69,9 +70,12 @@ class FleetRunTest {
 
   private static final List<FaultSpec> FAULTS =
       List.of(
-          new FaultSpec.Partition(20_000, 30_000, List.of(List.of(1, 2), List.of(3, 4, 5)), false),
-          new FaultSpec.Crash(30_000, 10_000, List.of(3), true, false),
-          new FaultSpec.Pause(55_000, 8_000, List.of(4)));
+          new FaultSpec(
+              20_000,
+              30_000,
+              new Effect.Partition(List.of(List.of(1, 2), List.of(3, 4, 5)), false)),
+          new FaultSpec(30_000, 10_000, List.of(3), new Effect.Crash(true, false)),
+          new FaultSpec(55_000, 8_000, List.of(4), new Effect.Pause()));
 
   @Test
   void aClusterThroughPartitionCrashAndPauseKeepsEveryInvariant() {
@@ -87,8 +91,8 @@ class FleetRunTest {
   void hostsMayHaveNumbersWithGaps() {
     List<FaultSpec> faults =
         List.of(
-            new FaultSpec.Ring(20_000, 10_000),
-            new FaultSpec.Crash(35_000, 15_000, List.of(7), true, true));
+            new FaultSpec(20_000, 10_000, new Effect.Ring()),
+            new FaultSpec(35_000, 15_000, List.of(7), new Effect.Crash(true, true)));
     List<ScenarioHost> hosts = Stream.of(2, 4, 5, 7).map(ScenarioHost::plain).toList();
     RunResult result = run(scenario(1, faults).withHosts(hosts), 3);
     assertThat(result.violations()).isEmpty();
@@ -97,7 +101,8 @@ class FleetRunTest {
 
   @Test
   void permanentQuorumLossWaivesTheChecksAndIsReported() {
-    List<FaultSpec> most = List.of(new FaultSpec.Crash(30_000, 0, List.of(1, 2), false, false));
+    List<FaultSpec> most =
+        List.of(new FaultSpec(30_000, 0, List.of(1, 2), new Effect.Crash(false, false)));
     RunResult result = run(scenario(3, most), 1);
     assertThat(result.violations()).isEmpty();
     assertThat(result.notes()).anyMatch(note -> note.contains("quorum is permanently lost"));
@@ -138,11 +143,13 @@ class FleetRunTest {
                 40_000,
                 manyRecords,
                 List.of( // host 3 hears of them by datagrams alone, and anew in each life
-                    new FaultSpec.Block(
-                        5_000, 32_000, List.of(List.of(1, 2), List.of(3)), Protocol.TCP),
-                    new FaultSpec.Crash(18_000, 2_000, List.of(3), false, false),
-                    new FaultSpec.Crash(24_000, 2_000, List.of(3), false, false),
-                    new FaultSpec.Crash(30_000, 2_000, List.of(3), false, false))),
+                    new FaultSpec(
+                        5_000,
+                        32_000,
+                        new Effect.Block(List.of(List.of(1, 2), List.of(3)), Protocol.TCP)),
+                    new FaultSpec(18_000, 2_000, List.of(3), new Effect.Crash(false, false)),
+                    new FaultSpec(24_000, 2_000, List.of(3), new Effect.Crash(false, false)),
+                    new FaultSpec(30_000, 2_000, List.of(3), new Effect.Crash(false, false)))),
             1);
     assertThat(result.violations()).isEmpty();
     assertThat(result.sometimes().get("delta-truncated"))
@@ -154,7 +161,7 @@ class FleetRunTest {
   @Tag("slow")
   void ongoingRegistryWritesDoNotCountAsDivergence() {
     List<Work> writers = List.of(new Work.Contend(5_000, 100, 70_000, 2, 6));
-    List<FaultSpec> early = List.of(new FaultSpec.Isolate(10_000, 4_000, List.of(2)));
+    List<FaultSpec> early = List.of(new FaultSpec(10_000, 4_000, List.of(2), new Effect.Isolate()));
     RunResult result = run(scenario(5, 80_000, writers, early), 1);
     assertThat(result.violations()).isEmpty();
     assertThat(result.sometimes()).containsKey("answers-in-order");
@@ -165,7 +172,8 @@ class FleetRunTest {
   @Tag("slow")
   void aSlowDiskHoldsUpTheRegistry() {
     List<Work> users = List.of(new Work.Contend(10_000, 500, 40_000, 2, 2));
-    List<FaultSpec> slow = List.of(new FaultSpec.SlowDisk(9_000, 35_000, List.of(1, 2, 3), 200));
+    List<FaultSpec> slow =
+        List.of(new FaultSpec(9_000, 35_000, List.of(1, 2, 3), new Effect.SlowDisk(200)));
     RunResult held = run(scenario(3, 45_000, users, slow), 1);
     assertThat(held.violations()).isEmpty();
     // A disk that takes 100 ms a sync; a call takes two round trips of a few milliseconds else.
@@ -194,9 +202,9 @@ class FleetRunTest {
     // Of the last two the first is lifted first, which no round of the chaos suite has.
     List<FaultSpec> faults =
         List.of(
-            new FaultSpec.Isolate(14_000, 1_000, List.of(3)),
-            new FaultSpec.Isolate(20_000, 10_000, List.of(3)),
-            new FaultSpec.Pause(25_000, 10_000, List.of(2)));
+            new FaultSpec(14_000, 1_000, List.of(3), new Effect.Isolate()),
+            new FaultSpec(20_000, 10_000, List.of(3), new Effect.Isolate()),
+            new FaultSpec(25_000, 10_000, List.of(2), new Effect.Pause()));
     RunResult result = run(scenario(3, 60_000, work, faults), 1);
     // Four flows lose two frames a second for 11 s.
     assertThat(result.exemptions()).containsEntry("path-cut", 88L);
@@ -234,7 +242,8 @@ class FleetRunTest {
 
   @Test
   void howFastAFailureIsNoticedAndToldAroundIsMeasured() {
-    List<FaultSpec> crash = List.of(new FaultSpec.Crash(20_000, 20_000, List.of(5), false, false));
+    List<FaultSpec> crash =
+        List.of(new FaultSpec(20_000, 20_000, List.of(5), new Effect.Crash(false, false)));
     RunResult result = run(scenario(5, crash), 1);
     assertThat(result.violations()).isEmpty();
     assertThat(result.rates().get("detection-seconds-mean")).isBetween(1.0, 15.0);

@@ -7,6 +7,7 @@ import io.weft.overlay.registry.proto.Command;
 import io.weft.overlay.registry.proto.Command.BodyCase;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.Protocol;
@@ -85,7 +86,10 @@ final class GeneratorCoverageTest {
     assertThat(
             faults.stream()
                 .flatMap(
-                    f -> f instanceof FaultSpec.Block b ? Stream.of(b.protocol()) : Stream.empty())
+                    f ->
+                        f.effect() instanceof Effect.Block b
+                            ? Stream.of(b.protocol())
+                            : Stream.empty())
                 .distinct())
         .containsExactlyInAnyOrder(Protocol.values());
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.MemberState;
 import io.weft.simulator.fleet.model.CpuQuota;
 import io.weft.simulator.fleet.model.Fleet;
+import io.weft.simulator.scenario.Effect;
 import io.weft.simulator.scenario.FaultSpec;
 import java.util.Map;
 
@@ -23,11 +24,10 @@ final class HealTrial {
     int hosts = fleet.hosts().size();
     fleet.hosts().forEach(host -> host.cpu().limit(new CpuQuota(0.5), true));
     var fault =
-        new FaultSpec.Partition(
+        new FaultSpec(
             Math.ceilDiv(fleet.world().nowNanos(), 1_000_000),
             PARTITION_SECONDS * 1_000L,
-            ScaleScenario.groups(1, hosts, Math.ceilDiv(hosts, 2)),
-            false);
+            new Effect.Partition(ScaleScenario.groups(1, hosts, Math.ceilDiv(hosts, 2)), false));
     fleet.disruptions().plan(fault);
     run.nemesis.schedule(fault);
     fleet.world().runUntil(fault.endMillis() * 1_000_000);
