@@ -286,6 +286,7 @@ class ModuleRulesTest {
         "hostnet",
         "raft",
         "identity.core",
+        "identity.proto",
         "node",
         "collect");
   }
