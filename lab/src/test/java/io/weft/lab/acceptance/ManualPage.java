@@ -30,6 +30,7 @@ final class ManualPage {
 
   private final String text;
   private final Map<String, String> values = new HashMap<>();
+  private final List<String> masks = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
 
   ManualPage(String path) throws IOException {
@@ -38,6 +39,11 @@ final class ManualPage {
 
   void define(String placeholder, String value) {
     values.put(placeholder, value);
+  }
+
+  /** Ignores text that differs between runs, in both the page and the real output. */
+  void mask(String... patterns) {
+    masks.addAll(List.of(patterns));
   }
 
   void saveFiles(Host host) {
@@ -96,16 +102,22 @@ final class ManualPage {
 
   private boolean matches(String expected, String actual) {
     String pattern =
-        Pattern.quote(squeeze(expected)).replace("...", "\\E.*\\Q").replace(TOKEN, "\\E(\\S+)\\Q");
-    Matcher match = Pattern.compile(pattern, Pattern.DOTALL).matcher(squeeze(actual));
+        Pattern.quote(normalize(expected))
+            .replace("...", "\\E.*\\Q")
+            .replaceAll("(?<!_)" + TOKEN, Matcher.quoteReplacement("\\E(\\S+)\\Q"));
+    Matcher match = Pattern.compile(pattern, Pattern.DOTALL).matcher(normalize(actual));
     if (match.matches() && match.groupCount() > 0) {
       define(TOKEN, match.group(1));
     }
     return match.matches();
   }
 
-  private static String squeeze(String output) {
-    return output.strip().replaceAll(" +", " ");
+  private String normalize(String output) {
+    String normal = output.replaceAll(" +", " ");
+    for (String mask : masks) {
+      normal = normal.replaceAll("(?m)" + mask, "");
+    }
+    return normal.strip();
   }
 
   private String fill(String template) {

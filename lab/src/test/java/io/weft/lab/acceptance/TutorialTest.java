@@ -2,6 +2,7 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +13,9 @@ import org.junit.jupiter.api.Test;
 final class TutorialTest {
   @Test
   void everyCommandPrintsWhatThePageShows() throws Exception {
-    ManualPage page = new ManualPage("tutorial.md");
+    ManualPage page = page("tutorial.md");
     try (DockerHosts hosts = DockerHosts.create("tutorial")) {
-      var byPrompt = Map.of("h1", hosts.host(1), "h2", hosts.host(2));
-      byPrompt.values().forEach(DockerHosts.Host::startDocker);
+      var byPrompt = freshHosts(hosts);
       byPrompt.values().forEach(page::saveFiles);
       page.run(byPrompt);
       List<String> warnings = new ArrayList<>(page.warnings());
@@ -25,6 +25,40 @@ final class TutorialTest {
       warnings.removeIf(line -> line.contains("clock: not synchronized")); // true of the machine
       assertThat(warnings).isEmpty();
     }
+  }
+
+  @Test
+  void theReadmeShowsRealOutput() throws Exception {
+    try (DockerHosts hosts = DockerHosts.create("readme")) {
+      page("../README.md").run(freshHosts(hosts));
+    }
+  }
+
+  private static ManualPage page(String path) throws IOException {
+    ManualPage page = new ManualPage(path);
+    page.define("weft up", "2>&1 weft up"); // the pages show both of its streams
+    page.mask(
+        "^weft: warning: clock: not synchronized.*\\n",
+        "(?<=WEFT_TOKEN=)\\S+",
+        "(?<=^(id|driver|generation) ).+",
+        "(?<=, index )\\d+",
+        "(?<=(mtu|MTU|packets of) )\\d+",
+        "(?<=responds in )[\\d.]+",
+        "(?<=run this on it before )\\S+",
+        "(?<=wfx)\\w+",
+        "(\\p{XDigit}{2}:){5}\\p{XDigit}{2}",
+        "(?<=10\\.40\\.1\\.)[1-9]", // Compose starts containers in any order
+        "^h[12] \\d{4}-.*\\n"); // the history of the tunnel's path
+    return page;
+  }
+
+  private static Map<String, DockerHosts.Host> freshHosts(DockerHosts hosts) {
+    var byPrompt = Map.of("h1", hosts.host(1), "h2", hosts.host(2));
+    for (var host : byPrompt.values()) {
+      host.sh("rm /etc/weft/weft.yaml");
+      host.startDocker();
+    }
+    return byPrompt;
   }
 
   private static List<String> logged(DockerHosts.Host host) {
