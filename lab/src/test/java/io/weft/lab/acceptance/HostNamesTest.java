@@ -63,7 +63,7 @@ final class HostNamesTest {
     }
   }
 
-  private static void startResolved(Host host) {
+  static void startResolved(Host host) {
     host.sh(SERVICE + "install resolvers; " + SERVICE + "start systemd-resolved");
   }
 

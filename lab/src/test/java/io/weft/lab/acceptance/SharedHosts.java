@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * Its users pick their own names and subnets, and undo the faults that they inject.
  */
 final class SharedHosts implements BeforeAllCallback, ParameterResolver {
-  private static final String WEB_ROOT =
+  static final String WEB_ROOT =
       """
       mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin
       printf '#!/bin/sh\\necho; echo "$REMOTE_ADDR"\\n' >index.cgi; chmod +x index.cgi
