@@ -168,5 +168,5 @@ PARTS = {
                        version="serf version"),
     "registry": Part(registry, "bench/cluster/registry --clients 16,64", smoke="--runs 1 --seconds 1 --before 1",
                      version="etcd --version"),
-    "scale": Part(scale, 'bench/simulation/scale --results "$RESULTS"', "100 1000", "40", chart="scale.svg"),
+    "scale": Part(scale, 'bench/simulation/scale --results "$RESULTS"', "100 1000", "65", chart="scale.svg"),
 }
