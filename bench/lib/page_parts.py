@@ -101,7 +101,7 @@ def memory(output: str) -> Section:
     titles = {
         "resident (RSS), MB": "Resident memory (MiB)",
         "of the agent alone, MB": "Of which the agent",
-        "not backed by files, MB": "Of which not backed by files",
+        "not backed by files, MB": "Not backed by files, both processes",
         "idle CPU, % of a core": "Idle CPU (% of a core)",
         "restart to response, s": "Restart to the API's first response (s)",
         "cold start to response, s": "The same with a new encryptor (s)",

@@ -17,10 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * The programs of the benchmarks stand beside the modules, and nothing else compiles them: once
- * bench/cluster/registry was broken by a change of the agent, and nobody noticed.
- */
+/** Compiles the benchmarks' programs, which no module builds. */
 @Tag("ci")
 class BenchesTest {
   static List<Path> programs() throws IOException {

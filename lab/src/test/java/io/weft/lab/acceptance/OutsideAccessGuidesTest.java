@@ -85,6 +85,7 @@ final class OutsideAccessGuidesTest {
     one.sh(
         """
         useradd --no-log-init -M -d /run -p '*' me
+        id sshd || useradd --no-log-init --system sshd
         install -d -m 755 /run/sshd
         chmod 644 /run/authorized
         $(command -v sshd) -f /dev/null -h /run/key -o AuthorizedKeysFile=/run/authorized
