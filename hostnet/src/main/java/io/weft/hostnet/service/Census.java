@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * @param open the connections that are established or in their handshake
  */
 record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) {
-  private static final int TCP_ESTABLISHED = 3;
+  static final int TCP_ESTABLISHED = 3;
   private static final Conntrack.Filter TRANSLATED =
       new Conntrack.Filter(
           PortRange.Protocol.TCP.number(), 0, ConntrackEntry.DNAT, ConntrackEntry.DNAT);

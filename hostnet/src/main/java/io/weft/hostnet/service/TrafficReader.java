@@ -68,9 +68,11 @@ public final class TrafficReader {
     return new ServiceTraffic(needs.connections() ? countOpen(host) : Map.of(), refused, accepting);
   }
 
+  /** A connection keeps its mark if it closes after the rules that would clear it are gone. */
   private static Map<IpPort, Integer> countOpen(Kernel host) {
     return host.conntrack()
         .dump(new Conntrack.Filter(0, KernelIds.CONNMARK_OPEN, 0, 0))
+        .filter(entry -> entry.tcpState() <= Census.TCP_ESTABLISHED)
         .collect(Collectors.toMap(ConntrackEntry::translatedDestination, _ -> 1, Integer::sum));
   }
 }

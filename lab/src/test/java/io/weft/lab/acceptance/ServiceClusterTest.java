@@ -391,6 +391,16 @@ final class ServiceClusterTest {
         rig.weft("service update lb-limit --max-connections 0");
         rig.untilRound(web, "b1", "b2", "b3");
         assertThat(ask(second)).startsWith("b");
+
+        third.shutdownOutput();
+        rig.weft("service update lb-limit --algorithm least-connections");
+        until(
+            "a connection that closed after the limit was removed does not count",
+            () ->
+                backends("lb-limit")
+                        .mapToInt(b -> Objects.requireNonNullElse(b.connections(), 0))
+                        .sum()
+                    == 1);
       }
     }
   }
