@@ -61,6 +61,7 @@ final class ParityCheck {
   Optional<String> keptNetwork(ParityProbe probe, String value, String released) {
     return unless(
         value.equals(released)
+            || value.equals(ParityDifference.AFTER_UPGRADE.get(probe.name()))
             || sameAsBridge(probe, value).isEmpty()
             || newNetwork(probe, value).isEmpty(),
         "shows '%s', but showed '%s' before the upgrade".formatted(value, released));

@@ -4,6 +4,7 @@ import static io.weft.lab.acceptance.ParityProbe.NO_RESPONSE;
 import static java.util.stream.Collectors.joining;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -58,6 +59,12 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               "The upstream DNS server does not receive a query's EDNS cookie and TCP keepalive options",
               "They describe the connection to the next server, which is Weft's resolver",
               shows("upstream-hop-by-hop-options", "none")));
+
+  /**
+   * What an upgrade changes on a network that it keeps. The host reaches its own containers there,
+   * as on a bridge, but from its gateway's Weft address.
+   */
+  static final Map<String, String> AFTER_UPGRADE = Map.of("from-host", "app saw <Weft pool>");
 
   static String markdown() {
     return ALL.stream()
