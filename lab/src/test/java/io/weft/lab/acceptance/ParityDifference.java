@@ -58,7 +58,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
           difference(
               "The upstream DNS server does not receive a query's EDNS cookie and TCP keepalive options",
               "They describe the connection to the next server, which is Weft's resolver",
-              shows("upstream-hop-by-hop-options", "none")));
+              shows("upstream-hop-by-hop-options", "none", "0.4.0")));
 
   /**
    * What an upgrade changes on a network that it keeps. The host reaches its own containers there,
