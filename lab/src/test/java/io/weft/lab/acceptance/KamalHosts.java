@@ -19,9 +19,9 @@ final class KamalHosts {
   /** The hosts share /root with this machine, and Kamal writes to the home directory. */
   private static final String PRIVATE_HOME =
       """
-      sed -i '/^root:/s|:/root:|:/var/lib/root:|' /etc/passwd
-      mkdir -p /var/lib/root/.ssh
-      cd /var/lib/root/.ssh
+      sed -i '/^root:/s|:/root:|:/var/lib/kamal-home:|' /etc/passwd
+      mkdir -p /var/lib/kamal-home/.ssh
+      cd /var/lib/kamal-home/.ssh
       """;
 
   private KamalHosts() {}
