@@ -253,8 +253,7 @@ public final class PathController implements Controller {
   }
 
   private long releaseNanos(Map.Entry<NodeId, Long> held) {
-    NodeId peer = held.getKey();
-    boolean detour = machines.isOnDetour(peer) || saved.contains(peer);
+    boolean detour = machines.wasOnDetour(held.getKey());
     return held.getValue()
         + (detour ? DETOUR_KEY_HOLD_MILLIS : KEY_HOLD_MILLIS) * HostContext.NANOS_PER_MILLI;
   }

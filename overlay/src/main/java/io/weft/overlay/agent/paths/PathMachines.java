@@ -246,6 +246,16 @@ final class PathMachines {
     return get(peer).filter(machine -> machine.mode().isDetour()).isPresent();
   }
 
+  /** Whether the tunnel is on a detour, or was on one when the previous agent stopped. */
+  boolean wasOnDetour(NodeId peer) {
+    return isOnDetour(peer) || saved.contains(peer);
+  }
+
+  /** Whether the tunnel's first key waits for a detour like the one that it last used. */
+  boolean resumesDetour(NodeId peer) {
+    return wasOnDetour(peer) && tunnels.keys(peer).outbound() == null;
+  }
+
   long nextDeadlineNanos() {
     return changed.isEmpty() ? dueNanos : context.now();
   }

@@ -246,7 +246,8 @@ final class PathProber {
             .requestTo(candidate.relays, peer)
             .setMutual(mutual)
             .setUrgent(evidence.isSilent())
-            .setDetour(machine.detours());
+            .setDetour(machine.detours())
+            .setResumesDetour(candidate.isRelayed() && host.resumesDetour(peer));
     if (candidate.isRelayed() && candidate == path.current() && hasTunnel()) {
       request.setSetup(host.nextSetup(host.spis(peer)));
     }

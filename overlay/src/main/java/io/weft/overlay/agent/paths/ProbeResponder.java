@@ -74,7 +74,8 @@ final class ProbeResponder {
 
   private void answer(Neighbour from, NodeId origin, ProbeRequest request) {
     boolean relayed = !from.id().equals(origin);
-    if (relayed && !request.getDetour() && !machines.canAcceptDetour(origin)) {
+    boolean onDetour = request.getDetour() || request.getResumesDetour();
+    if (relayed && !onDetour && !machines.canAcceptDetour(origin)) {
       return;
     }
     if (relayed || from.udp() == null) {
