@@ -59,7 +59,7 @@ final class RelayMutantsTest {
             Mutant.of(
                 "new keys wait no longer on a detour",
                 new Mutant.CallAnswers(
-                    paths + "PathController", "releaseNanos", "isOnDetour", false),
+                    paths + "PathController", "releaseNanos", "wasOnDetour", false),
                 new Mutant.DoesNothing(paths + "SavedDetours", "contains"))));
   }
 
