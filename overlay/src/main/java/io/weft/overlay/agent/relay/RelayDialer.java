@@ -25,6 +25,11 @@ public final class RelayDialer implements Controller {
   /** The head start of a direct dial. */
   private static final long DIRECT_MILLIS = 2_000;
 
+  /** What each further dial in progress adds to a head start, since handshakes share the CPU. */
+  private static final long HANDSHAKE_MILLIS = 100;
+
+  private static final long MAX_HANDSHAKES_MILLIS = 6_000;
+
   /** The head start if only the peer's dial can succeed. */
   private static final long REVERSE_MILLIS = 300;
 
@@ -35,7 +40,7 @@ public final class RelayDialer implements Controller {
   private static final long MAX_RETRY_MILLIS = 5_000;
   private static final long SHORTEN_MILLIS = 30_000;
 
-  /** The mean pause between repeated route searches in a large cluster, over all peers. */
+  /** The mean pause between repeated route searches, over all peers. */
   private static final long SEARCH_MILLIS = 50;
 
   /** A link that violates confinement lasts this long, so that a joiner can find its region. */
@@ -126,7 +131,14 @@ public final class RelayDialer implements Controller {
       // A link can seem forbidden only because the peer's labels have yet to arrive.
       return links.works(link.id()) ? DIRECT_MILLIS : 0;
     }
-    return routing.dialable(link.id()) ? DIRECT_MILLIS : REVERSE_MILLIS;
+    return routing.dialable(link.id())
+        ? DIRECT_MILLIS + queueMillis(outages.size())
+        : REVERSE_MILLIS;
+  }
+
+  /** How long one of this many dials may wait for the handshakes of the others. */
+  static long queueMillis(int dials) {
+    return Math.min(HANDSHAKE_MILLIS * (dials - 1), MAX_HANDSHAKES_MILLIS);
   }
 
   private void expireDirect(NodeId peer, Outage outage) {
@@ -196,8 +208,7 @@ public final class RelayDialer implements Controller {
     }
     if (!routing.searchesAll()) {
       // In a partition, each of hundreds of member updates invalidates the routes to every peer.
-      outage.searchNanos =
-          context.inMillis(Math.min(MAX_RETRY_MILLIS, SEARCH_MILLIS * outages.size()));
+      pauseSearch(outage);
     }
     List<RelayRoute> routes =
         routing.routes(peer).stream().filter(route -> route.relays().size() < hops).toList();
@@ -209,6 +220,7 @@ public final class RelayDialer implements Controller {
       outage.retry.increase();
     }
     context.budget.charge(context.now(), Work.PROBE, routes.size());
+    pauseSearch(outage);
     outage.tried = routes;
     outage.triedNanos = context.now();
     review.at(context.inMillis(outage.retry.millis()));
@@ -216,6 +228,15 @@ public final class RelayDialer implements Controller {
       forwarder.send(
           SourceRoute.of(context.self, route, peer).packet(PacketType.ECHO_REQUEST, outage.echoId));
     }
+  }
+
+  /**
+   * A new route resets the backoff. Overload changes the routes constantly, so without this pause
+   * the echo requests would sustain it.
+   */
+  private void pauseSearch(Outage outage) {
+    long millis = SEARCH_MILLIS * outages.size() * context.budget.stretch();
+    outage.searchNanos = context.inMillis(Math.min(MAX_RETRY_MILLIS, millis));
   }
 
   private void delivered(Forwarder.Delivered reply) {

@@ -69,7 +69,9 @@ public final class RelayDiscovery implements Controller {
       if (!links.works(peer) && routing.dialable(peer)) {
         Search search = searches.computeIfAbsent(peer, _ -> new Search());
         current.put(peer, search);
-        if (review.passed(search.next.nanos()) && review.allows(Work.PROBE)) {
+        long queueMillis = search.started ? 0 : RelayDialer.queueMillis(searches.size());
+        if (review.passed(search.next.nanos() + queueMillis * HostContext.NANOS_PER_MILLI)
+            && review.allows(Work.PROBE)) {
           round(peer, search);
         }
       }
