@@ -2,7 +2,8 @@ package io.weft.gossip.budget;
 
 /**
  * One host's allowance for the work that failures cause, shared by all peers. While the host waits
- * for CPU time, its timeouts lengthen and the allowance shrinks (docs/internals/overload.md).
+ * for CPU time or has a backlog of inputs, its timeouts lengthen and the allowance shrinks
+ * (docs/internals/overload.md).
  */
 public final class WorkBudget {
   public static final int MAX_STRETCH = 16;
@@ -30,6 +31,17 @@ public final class WorkBudget {
   /** The share of time spent waiting that the failure detector's timeouts already allow for. */
   private static final double TOLERATED_SHARE = 0.25;
 
+  /** Each such delay in the input queue adds 1 to the stretch. It is half a probe's timeout. */
+  private static final double TOLERATED_DELAY_NANOS = 2.5e8;
+
+  /** A slow disk causes a backlog too, so a backlog alone never counts as CPU starvation. */
+  private static final int MAX_BACKLOG_STRETCH = 3;
+
+  private static final double BACKLOG_WINDOW_NANOS = 2e9;
+
+  /** A delay counts up to this multiple of the previous one. A sudden one is only a pause. */
+  private static final int MAX_DELAY_GROWTH = 4;
+
   private final TokenBucket bucket = new TokenBucket(BURST, NANOS_PER_TOKEN);
 
   /**
@@ -41,16 +53,39 @@ public final class WorkBudget {
   private long sampledNanos = Long.MIN_VALUE / 2;
   private double recentRunNanos;
   private double recentWaitNanos;
+  private long previousDelayNanos;
+
+  /** The recent peak of the input queue's delay, in units of the tolerated delay. */
+  private double backlog;
+
   private int stretch = 1;
 
   /** Reports how long the host has run, and has waited for a CPU, since the last call. */
   public void observe(long nowNanos, long runNanos, long waitNanos) {
+    observe(nowNanos, runNanos, waitNanos, 0);
+  }
+
+  /**
+   * Also reports the longest time that an input was queued. Only this delay shows a host that gets
+   * its share of the CPU, but has more work than that share can do.
+   */
+  public void observe(long nowNanos, long runNanos, long waitNanos, long delayNanos) {
+    long lastingNanos = Math.min(delayNanos, MAX_DELAY_GROWTH * previousDelayNanos);
+    previousDelayNanos = delayNanos;
+    backlog =
+        Math.max(
+            backlog * StrictMath.exp((sampledNanos - nowNanos) / BACKLOG_WINDOW_NANOS),
+            Math.min(lastingNanos / TOLERATED_DELAY_NANOS, MAX_BACKLOG_STRETCH));
     double decay = StrictMath.exp((sampledNanos - nowNanos) / WINDOW_NANOS);
     sampledNanos = nowNanos;
     recentRunNanos = recentRunNanos * decay + runNanos;
     recentWaitNanos = recentWaitNanos * decay + waitNanos;
     double ratio = recentWaitNanos / (recentRunNanos + BASE_RUN_NANOS);
-    stretch = Math.clamp((long) (ratio / TOLERATED_WAIT), 1, MAX_STRETCH);
+    stretch = Math.clamp((long) (ratio / TOLERATED_WAIT), backlogStretch(), MAX_STRETCH);
+  }
+
+  private int backlogStretch() {
+    return Math.min(1 + (int) backlog, MAX_BACKLOG_STRETCH);
   }
 
   /** The factor for the timeouts of links and tunnels; 1 with enough CPU time. */
@@ -61,12 +96,13 @@ public final class WorkBudget {
   /**
    * The factor for suspicion timeouts. It is quadratic, because a peer may be even slower than this
    * host. It is weighted by the excess share of time spent waiting, because a host that runs little
-   * reaches a high stretch through delays far shorter than a suspicion.
+   * reaches a high stretch through delays far shorter than a suspicion. A backlog always counts,
+   * because the refutation may be in it.
    */
   public int suspicionStretch() {
     double waitingShare = Math.min(1, recentWaitNanos / WINDOW_NANOS);
     double excess = (waitingShare - TOLERATED_SHARE) / (1 - TOLERATED_SHARE);
-    return Math.clamp((long) Math.ceil(price() * excess), 1, MAX_STRETCH);
+    return Math.clamp((long) Math.ceil(price() * excess), backlogStretch(), MAX_STRETCH);
   }
 
   /**
@@ -95,7 +131,7 @@ public final class WorkBudget {
     return Math.min(stretch * stretch, MAX_PRICE);
   }
 
-  /** Whether local CPU starvation may explain a missing response. */
+  /** Whether local CPU starvation or a backlog may explain a missing response. */
   public boolean isLate() {
     return stretch > 1;
   }

@@ -43,6 +43,33 @@ class WorkBudgetTest {
     assertThat(budget.isLate()).isFalse();
   }
 
+  private void queue(int... delaysMillis) {
+    for (int millis : delaysMillis) {
+      now += 500 * MILLI;
+      budget.observe(now, 250 * MILLI, 250 * MILLI, millis * MILLI);
+    }
+  }
+
+  @Test
+  void aBacklogStretchesTimeoutsUntilItHasDrained() {
+    queue(20, 200, 240, 240);
+    assertThat(budget.isLate()).isFalse();
+    queue(300);
+    assertThat(budget.suspicionStretch()).isEqualTo(2);
+    queue(1_000, 4_000, 16_000);
+    assertThat(budget.stretch()).isEqualTo(3);
+    assertThat(budget.suspicionStretch()).isEqualTo(3);
+    queue(1, 1, 1, 1, 1);
+    assertThat(budget.isLate()).isFalse();
+    assertThat(budget.suspicionStretch()).isEqualTo(1);
+  }
+
+  @Test
+  void aSinglePauseIsNoBacklog() {
+    queue(1, 5_000);
+    assertThat(budget.isLate()).isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "10, 100, 2, 1, 1",

@@ -164,6 +164,7 @@ public final class ControlLoop implements AutoCloseable {
           cpu.wokeLate(dueNanos, wokeNanos);
         } else {
           cpu.inputWaited(dueNanos, wokeNanos);
+          cpu.dequeued(work.queuedNanos(), wokeNanos);
         }
         run(work, wokeNanos);
         cpu.worked(wokeNanos, System.nanoTime());

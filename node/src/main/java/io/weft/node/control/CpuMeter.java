@@ -22,6 +22,7 @@ final class CpuMeter {
   private long lateNanos;
   private long inputNanos;
   private long busyNanos;
+  private long delayNanos;
 
   CpuMeter(long nowNanos) {
     sampledNanos = nowNanos;
@@ -37,6 +38,11 @@ final class CpuMeter {
    */
   void inputWaited(long queuedNanos, long nowNanos) {
     inputNanos += pauses.count(queuedNanos, nowNanos);
+  }
+
+  /** Records an input's whole time in the queue, also behind other inputs. */
+  void dequeued(long queuedNanos, long nowNanos) {
+    delayNanos = Math.max(delayNanos, nowNanos - queuedNanos);
   }
 
   void worked(long startNanos, long nowNanos) {
@@ -76,11 +82,13 @@ final class CpuMeter {
     // Stalls count in proportion to the thread's demand, which excludes waiting for the disk.
     double demand = Math.min((double) busyNanos / periodNanos, (double) runNanos / availableNanos);
     long waitNanos = Math.max(queuedNanos, lateNanos + (long) (demand * stalledNanos));
+    CpuUsage usage = new CpuUsage(runNanos, waitNanos, delayNanos);
     sampledNanos = nowNanos;
+    delayNanos = 0;
     lateNanos = 0;
     inputNanos = 0;
     busyNanos = 0;
-    return new CpuUsage(runNanos, waitNanos);
+    return usage;
   }
 
   /** The scheduler's statistics since the calling thread started, or zeros if it has none. */

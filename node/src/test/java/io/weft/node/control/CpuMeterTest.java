@@ -52,6 +52,14 @@ class CpuMeterTest {
     assertThat(meter.sample(500 * MS, new CpuUsage(4 * MS, 0), 100 * MS).waitNanos()).isEqualTo(MS);
   }
 
+  @Test
+  void eachSampleHasItsOwnLongestQueueDelay() {
+    meter.dequeued(0, 300 * MS);
+    meter.dequeued(350 * MS, 400 * MS);
+    assertThat(meter.sample(500 * MS, new CpuUsage(MS, 0), 0).delayNanos()).isEqualTo(300 * MS);
+    assertThat(meter.sample(1_000 * MS, new CpuUsage(MS, 0), 0).delayNanos()).isZero();
+  }
+
   private void workForHalfASecond() {
     for (long i = 0; i < 5; i++) {
       meter.worked(i * 100 * MS, (i + 1) * 100 * MS);

@@ -39,8 +39,16 @@ public interface HostInput {
   /** The core's next deadline has been reached. */
   record Timer() implements HostInput {}
 
-  /** How long the control thread ran, and waited for a CPU, since the last such input. */
-  record CpuUsage(long runNanos, long waitNanos) implements HostInput {}
+  /**
+   * How long the control thread ran, and waited for a CPU, since the last such input.
+   *
+   * @param delayNanos the longest time that an input spent in the thread's queue
+   */
+  record CpuUsage(long runNanos, long waitNanos, long delayNanos) implements HostInput {
+    public CpuUsage(long runNanos, long waitNanos) {
+      this(runNanos, waitNanos, 0);
+    }
+  }
 
   /** A sealed datagram; nothing about its sender is proven yet. */
   record Datagram(PeerAddress from, byte[] bytes) implements HostInput {}

@@ -38,7 +38,7 @@ public final class LoadController implements Controller {
   }
 
   private void observe(HostInput.CpuUsage usage) {
-    context.budget.observe(context.now(), usage.runNanos(), usage.waitNanos());
+    context.budget.observe(context.now(), usage.runNanos(), usage.waitNanos(), usage.delayNanos());
     context.timeouts.setStretch(context.now(), context.budget.stretch());
     if (context.budget.stretch() >= STARVED_STRETCH) {
       reportNanos = Math.min(reportNanos, context.inMillis(REPORT_AFTER_MILLIS));

@@ -2,6 +2,7 @@ package io.weft.simulator.fleet.checks;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
+import io.weft.overlay.agent.HostCore;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import java.util.ArrayList;
@@ -61,7 +62,9 @@ final class DialMonitor {
     long now = fleet.world().nowNanos();
     Target target = targets.computeIfAbsent(host.number + ">" + to, key -> new Target());
     open.put(host.number + "/" + linkId, target);
-    if (target.failedNanos >= 0) {
+    HostCore core = host.core();
+    // An overloaded host's dials wait for its queue and its budget, which have no jitter.
+    if (target.failedNanos >= 0 && (core == null || core.stretch() == 1)) {
       waited(host, now - target.failedNanos);
     }
     target.times.removeIf(at -> at < now - DIAL_WINDOW_NANOS);

@@ -33,6 +33,7 @@ final class ControlQueue {
   private final Deque<Queued> queue = new ArrayDeque<>();
   private boolean awake;
   private long sampleNanos;
+  private long delayNanos;
   private long wokeNanos = -1;
 
   ControlQueue(Machine host, HostCore core, Consumer<List<HostInput>> step) {
@@ -66,7 +67,9 @@ final class ControlQueue {
 
   private HostInput sample(long nowNanos) {
     sampleNanos = nowNanos + SAMPLE_NANOS;
-    return host.cpu().control.sample();
+    HostInput usage = host.cpu().control.sample(delayNanos);
+    delayNanos = 0;
+    return usage;
   }
 
   private void wake() {
@@ -87,6 +90,7 @@ final class ControlQueue {
     List<HostInput> batch = new ArrayList<>();
     while (!queue.isEmpty() && batch.size() < MAX_BATCH) {
       Queued next = queue.removeFirst();
+      delayNanos = Math.max(delayNanos, nowNanos - next.sinceNanos());
       if (!isDatagram(next.input()) || nowNanos - next.sinceNanos() <= STALE_NANOS) {
         receive(next.input());
         batch.add(next.input());

@@ -80,9 +80,9 @@ final class CpuThread {
     reschedule();
   }
 
-  /** The usage since the last call. */
-  HostInput.CpuUsage sample() {
-    var usage = new HostInput.CpuUsage(runNanos, waitNanos);
+  /** The usage since the last call, with the longest delay of the caller's input queue. */
+  HostInput.CpuUsage sample(long delayNanos) {
+    var usage = new HostInput.CpuUsage(runNanos, waitNanos, delayNanos);
     runNanos = 0;
     waitNanos = 0;
     return usage;

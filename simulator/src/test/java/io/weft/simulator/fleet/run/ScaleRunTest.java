@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("ci")
 class ScaleRunTest {
@@ -30,5 +32,21 @@ class ScaleRunTest {
     for (String peak : List.of("peak-bytes-mean", "peak-millicores-mean")) {
       assertThat(figures.get(Phase.HEAL).get(peak)).isGreaterThan(idle.get(peak));
     }
+  }
+
+  /**
+   * After the crash, the checks open every tunnel of the network at once. Up to 40 hosts, a route
+   * search considers every relay; above that, relay discovery runs too.
+   */
+  @ParameterizedTest
+  @CsvSource({"40, 1", "64, 2"})
+  void hostsThatOpenAllTunnelsAtOnceDoNotFailEachOther(int hosts, long seed) {
+    ScaleRun run = new ScaleRun(hosts, hosts, seed, _ -> {});
+    run.run(Phase.FORM);
+    run.run(Phase.IDLE);
+    Map<String, Double> crash = run.run(Phase.CRASH);
+    assertThat(run.violations()).isEmpty();
+    assertThat(run.damage()).isEmpty();
+    assertThat(crash.get("convergence-seconds")).isLessThan(20);
   }
 }
