@@ -31,7 +31,7 @@ public final class WorkBudget {
   /** The share of time spent waiting that the failure detector's timeouts already allow for. */
   private static final double TOLERATED_SHARE = 0.25;
 
-  /** Each such delay in the input queue adds 1 to the stretch. It is half a probe's timeout. */
+  /** The delay in the input queue that adds 1 to the stretch: half of a probe's timeout. */
   private static final double TOLERATED_DELAY_NANOS = 2.5e8;
 
   /** A slow disk causes a backlog too, so a backlog alone never counts as CPU starvation. */
@@ -39,8 +39,13 @@ public final class WorkBudget {
 
   private static final double BACKLOG_WINDOW_NANOS = 2e9;
 
-  /** A delay counts up to this multiple of the previous one. A sudden one is only a pause. */
+  /**
+   * A delay counts up to this multiple of what counted in the previous sample. One pause delays the
+   * inputs of two samples, and so stays below the tolerated delay.
+   */
   private static final int MAX_DELAY_GROWTH = 4;
+
+  private static final long MIN_DELAY_NANOS = 15_000_000;
 
   private final TokenBucket bucket = new TokenBucket(BURST, NANOS_PER_TOKEN);
 
@@ -53,11 +58,12 @@ public final class WorkBudget {
   private long sampledNanos = Long.MIN_VALUE / 2;
   private double recentRunNanos;
   private double recentWaitNanos;
-  private long previousDelayNanos;
+  private long lastingNanos;
 
   /** The recent peak of the input queue's delay, in units of the tolerated delay. */
   private double backlog;
 
+  private int waitStretch = 1;
   private int stretch = 1;
 
   /** Reports how long the host has run, and has waited for a CPU, since the last call. */
@@ -70,8 +76,7 @@ public final class WorkBudget {
    * its share of the CPU, but has more work than that share can do.
    */
   public void observe(long nowNanos, long runNanos, long waitNanos, long delayNanos) {
-    long lastingNanos = Math.min(delayNanos, MAX_DELAY_GROWTH * previousDelayNanos);
-    previousDelayNanos = delayNanos;
+    lastingNanos = Math.min(delayNanos, MAX_DELAY_GROWTH * Math.max(lastingNanos, MIN_DELAY_NANOS));
     backlog =
         Math.max(
             backlog * StrictMath.exp((sampledNanos - nowNanos) / BACKLOG_WINDOW_NANOS),
@@ -81,7 +86,8 @@ public final class WorkBudget {
     recentRunNanos = recentRunNanos * decay + runNanos;
     recentWaitNanos = recentWaitNanos * decay + waitNanos;
     double ratio = recentWaitNanos / (recentRunNanos + BASE_RUN_NANOS);
-    stretch = Math.clamp((long) (ratio / TOLERATED_WAIT), backlogStretch(), MAX_STRETCH);
+    waitStretch = Math.clamp((long) (ratio / TOLERATED_WAIT), 1, MAX_STRETCH);
+    stretch = Math.max(waitStretch, backlogStretch());
   }
 
   private int backlogStretch() {
@@ -134,6 +140,11 @@ public final class WorkBudget {
   /** Whether local CPU starvation or a backlog may explain a missing response. */
   public boolean isLate() {
     return stretch > 1;
+  }
+
+  /** Whether this host is late for lack of CPU time, and not just because of a backlog. */
+  public boolean isStarved() {
+    return waitStretch > 1;
   }
 
   /** When this kind of work may next start, which may be in the past. */

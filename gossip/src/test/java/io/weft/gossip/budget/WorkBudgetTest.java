@@ -59,6 +59,7 @@ class WorkBudgetTest {
     queue(1_000, 4_000, 16_000);
     assertThat(budget.stretch()).isEqualTo(3);
     assertThat(budget.suspicionStretch()).isEqualTo(3);
+    assertThat(budget.isStarved()).isFalse();
     queue(1, 1, 1, 1, 1);
     assertThat(budget.isLate()).isFalse();
     assertThat(budget.suspicionStretch()).isEqualTo(1);
@@ -66,7 +67,7 @@ class WorkBudgetTest {
 
   @Test
   void aSinglePauseIsNoBacklog() {
-    queue(1, 5_000);
+    queue(1, 5_000, 5_000);
     assertThat(budget.isLate()).isFalse();
   }
 

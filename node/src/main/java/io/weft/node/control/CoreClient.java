@@ -74,7 +74,7 @@ public final class CoreClient {
       throw new ApiException(
           ErrorKind.REFUSED,
           loop.stretch() > 1
-              ? "the agent is short of CPU time and did not respond; reduce this host's load, or raise its CPU limit"
+              ? "the agent is overloaded and did not respond; reduce this host's load, raise its CPU limit, or check for a slow disk"
               : "the agent did not respond; see its log",
           e);
     }

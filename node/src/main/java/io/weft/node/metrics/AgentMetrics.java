@@ -93,7 +93,7 @@ public final class AgentMetrics {
         .description("Time that the control thread waited for a CPU")
         .register(registry);
     Gauge.builder("weft.timeout.stretch", loop, ControlLoop::stretch)
-        .description("Factor by which CPU starvation lengthens timeouts; 1 with enough CPU time")
+        .description("Factor by which overload lengthens timeouts; 1 with enough CPU time")
         .register(registry);
     for (DnsStats.Result result : DnsStats.Result.values()) {
       FunctionCounter.builder("weft.dns.queries", dns, stats -> (double) stats.count(result))

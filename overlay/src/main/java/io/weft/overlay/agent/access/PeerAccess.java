@@ -266,7 +266,7 @@ public final class PeerAccess implements Controller {
 
   private void throttled(NodeId account, Budget budget) {
     context.reject("RATE_LIMITED");
-    if (!context.budget.isLate()) { // otherwise the worker may not be at fault
+    if (!context.budget.isStarved()) { // otherwise the worker may not be at fault
       audit(account, exceeded(budget));
     }
   }

@@ -42,7 +42,7 @@ public final class LoadController implements Controller {
     context.timeouts.setStretch(context.now(), context.budget.stretch());
     if (context.budget.stretch() >= STARVED_STRETCH) {
       reportNanos = Math.min(reportNanos, context.inMillis(REPORT_AFTER_MILLIS));
-    } else if (!context.budget.isLate() || reportNanos > context.now()) {
+    } else if (!context.budget.isStarved() || reportNanos > context.now()) {
       reportNanos = Long.MAX_VALUE;
     }
   }

@@ -101,18 +101,21 @@ public final class RelayDialer implements Controller {
     }
     TreeMap<NodeId, Outage> current = new TreeMap<>();
     List<NodeId> confirmed = new ArrayList<>();
-    for (PeerLink link : links.core().links()) {
+    List<PeerLink> wanted = links.core().links();
+    long queueNanos = queueNanos(wanted, routing);
+    for (PeerLink link : wanted) {
       NodeId peer = link.id();
 
       if (routing.isPresent(peer) && !routing.hasDirectPath(peer)) {
         Outage outage = outages.computeIfAbsent(peer, _ -> new Outage());
         current.put(peer, outage);
         expireDirect(peer, outage);
+        boolean dialling = !link.up() && routing.dialable(peer);
         // While the budget is spent, the direct dial may not even have started.
         outage.confirmed =
             outage.confirmed
                 || (elapsed(
-                        outage.sinceNanos,
+                        outage.sinceNanos + (dialling ? queueNanos : 0),
                         headStartMillis(link)
                             + (context.self.compareTo(peer) > 0 ? YIELD_MILLIS : 0))
                     && review.allows(Work.PROBE));
@@ -131,14 +134,18 @@ public final class RelayDialer implements Controller {
       // A link can seem forbidden only because the peer's labels have yet to arrive.
       return links.works(link.id()) ? DIRECT_MILLIS : 0;
     }
-    return routing.dialable(link.id())
-        ? DIRECT_MILLIS + queueMillis(outages.size())
-        : REVERSE_MILLIS;
+    return routing.dialable(link.id()) ? DIRECT_MILLIS : REVERSE_MILLIS;
   }
 
-  /** How long one of this many dials may wait for the handshakes of the others. */
-  static long queueMillis(int dials) {
-    return Math.min(HANDSHAKE_MILLIS * (dials - 1), MAX_HANDSHAKES_MILLIS);
+  /** How long a direct dial may wait for the handshakes of this host's other dials. */
+  static long queueNanos(List<PeerLink> wanted, Routing routing) {
+    long dials =
+        wanted.stream()
+            .filter(link -> !link.up() && routing.isPresent(link.id()))
+            .filter(link -> routing.dialable(link.id()))
+            .count();
+    return Math.clamp(HANDSHAKE_MILLIS * (dials - 1), 0, MAX_HANDSHAKES_MILLIS)
+        * HostContext.NANOS_PER_MILLI;
   }
 
   private void expireDirect(NodeId peer, Outage outage) {
@@ -208,7 +215,7 @@ public final class RelayDialer implements Controller {
     }
     if (!routing.searchesAll()) {
       // In a partition, each of hundreds of member updates invalidates the routes to every peer.
-      pauseSearch(outage);
+      pauseSearch(outage, outages.size());
     }
     List<RelayRoute> routes =
         routing.routes(peer).stream().filter(route -> route.relays().size() < hops).toList();
@@ -220,7 +227,11 @@ public final class RelayDialer implements Controller {
       outage.retry.increase();
     }
     context.budget.charge(context.now(), Work.PROBE, routes.size());
-    pauseSearch(outage);
+    if (!routes.isEmpty()) {
+      // A new route resets the backoff, and overload changes the routes constantly.
+      long broken = outages.keySet().stream().filter(other -> !links.works(other)).count();
+      pauseSearch(outage, broken * context.budget.stretch());
+    }
     outage.tried = routes;
     outage.triedNanos = context.now();
     review.at(context.inMillis(outage.retry.millis()));
@@ -230,13 +241,9 @@ public final class RelayDialer implements Controller {
     }
   }
 
-  /**
-   * A new route resets the backoff. Overload changes the routes constantly, so without this pause
-   * the echo requests would sustain it.
-   */
-  private void pauseSearch(Outage outage) {
-    long millis = SEARCH_MILLIS * outages.size() * context.budget.stretch();
-    outage.searchNanos = context.inMillis(Math.min(MAX_RETRY_MILLIS, millis));
+  private void pauseSearch(Outage outage, long turns) {
+    long endNanos = context.inMillis(Math.min(MAX_RETRY_MILLIS, SEARCH_MILLIS * turns));
+    outage.searchNanos = Math.max(outage.searchNanos, endNanos);
   }
 
   private void delivered(Forwarder.Delivered reply) {

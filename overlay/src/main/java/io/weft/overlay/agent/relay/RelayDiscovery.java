@@ -64,13 +64,14 @@ public final class RelayDiscovery implements Controller {
       return;
     }
     TreeMap<NodeId, Search> current = new TreeMap<>();
-    for (PeerLink link : links.core().links()) {
+    List<PeerLink> wanted = links.core().links();
+    long queueNanos = RelayDialer.queueNanos(wanted, routing);
+    for (PeerLink link : wanted) {
       NodeId peer = link.id();
       if (!links.works(peer) && routing.dialable(peer)) {
         Search search = searches.computeIfAbsent(peer, _ -> new Search());
         current.put(peer, search);
-        long queueMillis = search.started ? 0 : RelayDialer.queueMillis(searches.size());
-        if (review.passed(search.next.nanos() + queueMillis * HostContext.NANOS_PER_MILLI)
+        if (review.passed(search.next.nanos() + (search.started ? 0 : queueNanos))
             && review.allows(Work.PROBE)) {
           round(peer, search);
         }

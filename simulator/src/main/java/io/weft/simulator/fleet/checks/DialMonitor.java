@@ -2,7 +2,6 @@ package io.weft.simulator.fleet.checks;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
-import io.weft.overlay.agent.HostCore;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import java.util.ArrayList;
@@ -62,9 +61,8 @@ final class DialMonitor {
     long now = fleet.world().nowNanos();
     Target target = targets.computeIfAbsent(host.number + ">" + to, key -> new Target());
     open.put(host.number + "/" + linkId, target);
-    HostCore core = host.core();
-    // An overloaded host's dials wait for its queue and its budget, which have no jitter.
-    if (target.failedNanos >= 0 && (core == null || core.stretch() == 1)) {
+    // Under a quota, dials that failed together wait for the CPU together, whatever their backoff.
+    if (target.failedNanos >= 0 && !host.cpu().isLimited()) {
       waited(host, now - target.failedNanos);
     }
     target.times.removeIf(at -> at < now - DIAL_WINDOW_NANOS);

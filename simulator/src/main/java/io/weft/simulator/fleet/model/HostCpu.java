@@ -42,7 +42,7 @@ public final class HostCpu {
     }
   }
 
-  boolean isLimited() {
+  public boolean isLimited() {
     return !quotas.isEmpty();
   }
 
