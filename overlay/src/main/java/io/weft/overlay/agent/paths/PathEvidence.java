@@ -22,6 +22,9 @@ final class PathEvidence {
 
   private static final long UDP_OUTAGE_MILLIS = 30_000;
 
+  /** Reports of an outage come every second, so a longer gap means that this host has stalled. */
+  private static final long MAX_REPORT_GAP_MILLIS = 3_000;
+
   /**
    * How long gossip must come from an unadvertised address to indicate a NAT. A peer that is moving
    * also sends a few datagrams from another address.
@@ -40,6 +43,7 @@ final class PathEvidence {
   private @Nullable Outage outage;
   private @Nullable Translation translation;
   private long outageReport;
+  private @Nullable Deadline nextReport;
   private @Nullable Deadline silence;
 
   PathEvidence(HostContext context) {
@@ -82,7 +86,8 @@ final class PathEvidence {
    * <p>A restarted peer may answer no tunnel probes until it has new keys, although frames still
    * pass (INV-SEC-3). So a new link restarts the wait, and the short wait for raw ESP does not
    * start during a key exchange. Later exchanges do not extend it, or frequent rotation would
-   * prevent the fallback.
+   * prevent the fallback. A stall of this host restarts the wait too, because the reports that
+   * queued up meanwhile are stale.
    *
    * @param link the ID of the direct link to the peer
    */
@@ -91,7 +96,8 @@ final class PathEvidence {
     if (outage == null
         || outage.rawEsp() != rawEsp
         || outage.link() != link
-        || report != outageReport + 1) {
+        || report != outageReport + 1
+        || (nextReport != null && context.passed(nextReport))) {
       if (rawEsp && exchangingKeys) {
         outage = null;
         return false;
@@ -100,6 +106,7 @@ final class PathEvidence {
           new Outage(rawEsp, link, context.timeout(rawEsp ? ESP_OUTAGE_MILLIS : UDP_OUTAGE_MILLIS));
     }
     outageReport = report;
+    nextReport = context.timeout(MAX_REPORT_GAP_MILLIS);
     if (!context.passed(outage.deadline())) {
       return false;
     }
