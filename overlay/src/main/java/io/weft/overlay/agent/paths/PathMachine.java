@@ -199,12 +199,14 @@ final class PathMachine {
   /**
    * Whether this host's NAT requires a detour. A restarted peer forgets its detour, but this host's
    * NAT still calls for it. After this host's own restart, a translated probe shows the same: UDP
-   * passes, but raw ESP would not (INV-NET-4).
+   * passes, but raw ESP would not (INV-NET-4). An untranslated probe overrules the records, because
+   * a restarted peer behind the same NAT does not report that NAT at first.
    */
   private boolean needsNatMapping() {
     return prober != null
         && (prober.peerPath() != PathProber.PeerPath.DEFAULT
             || (prober.isTranslated() && usesRawEsp(UdpPeers.NONE)))
+        && !prober.isUntranslated()
         && routing.behindNat(context.self)
         && !routing.behindNat(peer);
   }

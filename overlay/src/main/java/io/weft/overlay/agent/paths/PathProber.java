@@ -108,6 +108,11 @@ final class PathProber {
     return translated;
   }
 
+  /** Whether the peer sees this host's probes come from its advertised address. */
+  boolean isUntranslated() {
+    return !translated && home.history.samples() > 0;
+  }
+
   void peerDetours(boolean detour) {
     if (detour) {
       host.expectDetour(peer);
