@@ -6,6 +6,7 @@ import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +64,17 @@ final class FormationTest {
     world.joined(HOSTS + 1, 1);
     world.run(5_000);
     assertThat(world.live()).allMatch(host -> tunnels(host) == HOSTS);
+  }
+
+  @Test
+  void replicationDoesNotPauseWhenTheFeedEnds() {
+    world.run(20_000); // until the newest hosts rely on the feed too
+    for (String name : List.of("blue", "green", "red")) {
+      world.submit(1, NetworkCommands.CreateNetwork.named(name));
+      world.run(1_000);
+      assertThat(world.live()).as(name).allMatch(host -> host.registry().network(name).isPresent());
+      world.run(5_000);
+    }
   }
 
   @Test

@@ -201,7 +201,7 @@ final class SparseMeshTest {
     runStarved(late, 5);
     world.network.filter =
         (from, to, channel, bytes) -> {
-          if (from == late.number && channel == Channel.REGISTRY && isWatch(bytes)) {
+          if (from == late.number && channel == Channel.REGISTRY && parse(bytes).hasWatch()) {
             asked.add(to);
           }
           return to != late.number || channel != Channel.REGISTRY;
@@ -219,6 +219,24 @@ final class SparseMeshTest {
     assertThat(late.core().registryAgeMillis()).as("a lasting silence").isPresent();
   }
 
+  @Test
+  void pastStarvationDoesNotDelayTheWatchThatReplacesASilentFeed() {
+    SimHost late =
+        world.live().stream()
+            .filter(h -> !world.voters().contains(h.number))
+            .findFirst()
+            .orElseThrow();
+    runStarved(late, 10);
+    world.network.filter =
+        (_, to, channel, bytes) ->
+            to != late.number || channel != Channel.REGISTRY || !parse(bytes).hasFeed();
+    for (int second = 0; second < 35; second++) {
+      late.put(new HostInput.CpuUsage(400_000_000, 0));
+      world.run(1_000);
+      assertThat(late.core().registryAgeMillis()).as("after %d s", second).isEmpty();
+    }
+  }
+
   private void runStarved(SimHost host, int seconds) {
     for (int i = 0; i < seconds; i++) {
       host.put(new HostInput.CpuUsage(5_000_000, 200_000_000));
@@ -226,9 +244,9 @@ final class SparseMeshTest {
     }
   }
 
-  private static boolean isWatch(byte[] bytes) {
+  private static RegistryMessage parse(byte[] bytes) {
     try {
-      return RegistryMessage.parseFrom(bytes).hasWatch();
+      return RegistryMessage.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }

@@ -21,6 +21,7 @@ import io.weft.security.identity.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class RegistryFeed implements Controller {
    * How long the feed may be silent. This outlasts an election, yet leaves time to ask a voter
    * before the replica counts as stale.
    */
-  private static final long TIMEOUT_MILLIS = 8_000;
+  static final long TIMEOUT_MILLIS = 8_000;
 
   /** The batching interval, which limits the signatures that every host must verify. */
   private static final long BATCH_MILLIS = 50;
@@ -65,6 +66,13 @@ public final class RegistryFeed implements Controller {
   /** The highest index in any batch; a new leader continues from here. */
   private long floodedIndex;
 
+  /**
+   * The ring neighbours, which stay for a while after the mesh has become full. The entry that ends
+   * the sparse mesh must still reach them.
+   */
+  private Set<NodeId> recipients = Set.of();
+
+  private long recipientsUntilNanos = Long.MIN_VALUE;
   private long sequence;
   private long batchNanos = Long.MIN_VALUE;
   private long heartbeatNanos = Long.MIN_VALUE;
@@ -100,7 +108,18 @@ public final class RegistryFeed implements Controller {
   }
 
   private boolean originates() {
-    return cluster.voters().leads() && !cluster.topology().neighbours().isEmpty();
+    return cluster.voters().leads()
+        && (!cluster.topology().neighbours().isEmpty() || context.now() < recipientsUntilNanos);
+  }
+
+  private void updateRecipients() {
+    Set<NodeId> neighbours = cluster.topology().neighbours();
+    if (!neighbours.isEmpty()) {
+      recipients = neighbours;
+      recipientsUntilNanos = context.inMillis(TIMEOUT_MILLIS);
+    } else if (recipientsUntilNanos <= context.now()) {
+      recipients = Set.of();
+    }
   }
 
   @Override
@@ -177,6 +196,7 @@ public final class RegistryFeed implements Controller {
       return;
     }
     long before = replica.index();
+    updateRecipients(); // before an entry can end the sparse mesh
     if (extendsReplica(entries)) {
       replication.apply(entries);
     }
@@ -192,8 +212,7 @@ public final class RegistryFeed implements Controller {
     history.serve(floodedIndex);
     replication.hashes().compare(origin, batch.getHashes());
     if (replica.index() >= floodedIndex) {
-      replication.fedUntil(
-          context.inMillis(ReplicationController.stretched(context, TIMEOUT_MILLIS)));
+      replication.fed();
     } else {
       replication.feedHasGap();
     }
@@ -227,7 +246,8 @@ public final class RegistryFeed implements Controller {
 
   private void forward(NodeId from, SignedBatch signed) {
     byte[] message = RegistryMessage.newBuilder().setFeed(signed).build().toByteArray();
-    for (NodeId neighbour : cluster.topology().neighbours()) {
+    updateRecipients();
+    for (NodeId neighbour : recipients) {
       if (!neighbour.equals(from)) {
         cluster.links().send(neighbour, Channel.REGISTRY, message);
       }

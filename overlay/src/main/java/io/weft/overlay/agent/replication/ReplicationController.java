@@ -88,7 +88,10 @@ public final class ReplicationController implements Controller {
   private long policyRevision;
   private long renewNanos;
   private long askAgainNanos;
-  private long fedUntilNanos = Long.MIN_VALUE;
+
+  /** When the {@link RegistryFeed} last confirmed the replica. */
+  private long fedNanos = Long.MIN_VALUE;
+
   private int turns;
   private long nextTurnNanos;
 
@@ -115,6 +118,7 @@ public final class ReplicationController implements Controller {
   public void subscribe(Bus bus) {
     context.registryFirst(this::save);
     bus.on(Signal.LinkDown.class, l -> linkDown(l.peer()));
+    bus.on(Signal.TopologyChanged.class, _ -> topologyChanged());
     bus.on(HostInput.Committed.class, c -> committed(c.index(), c.timeMillis(), c.command()));
     bus.on(HostInput.Restored.class, r -> restored(r.index(), r.state()));
     bus.onMessage(BodyCase.WATCH, (peer, m) -> watchers.watch(peer, m.getWatch()));
@@ -245,17 +249,42 @@ public final class ReplicationController implements Controller {
     apply(message);
   }
 
-  /** The {@link RegistryFeed} keeps the replica current, so no watch is needed until then. */
-  void fedUntil(long nanos) {
-    fedUntilNanos = nanos;
-    delay.fed();
+  /** The {@link RegistryFeed} keeps the replica current, so no watch is needed for a while. */
+  void fed() {
+    if (!topology.neighbours().isEmpty()) {
+      fedNanos = context.now();
+      delay.fed();
+    }
     replica.isCurrent(context.now());
+  }
+
+  /**
+   * Uses the current stretch, as {@link #ageMillis} does. A host that has recovered from starvation
+   * would otherwise report a lost quorum without asking a voter.
+   */
+  private long fedUntilNanos() {
+    return fedNanos + stretched(context, RegistryFeed.TIMEOUT_MILLIS) * HostContext.NANOS_PER_MILLI;
+  }
+
+  /** When the feed would time out without the stretch, which may fall at any time. */
+  private long feedCheckNanos() {
+    long unstretched = fedNanos + RegistryFeed.TIMEOUT_MILLIS * HostContext.NANOS_PER_MILLI;
+    return unstretched > context.now() ? unstretched : context.inMillis(REPEAT_MILLIS);
+  }
+
+  /** A full mesh has no feed. */
+  private void topologyChanged() {
+    if (topology.neighbours().isEmpty() && fedUntilNanos() > context.now()) {
+      fedNanos = Long.MIN_VALUE;
+      renewNanos = context.now();
+    }
   }
 
   /** Resumes watching, unless another neighbour fills the gap first. */
   void feedHasGap() {
-    if (fedUntilNanos > context.now()) {
-      fedUntilNanos = context.now();
+    boolean wasFed = fedUntilNanos() > context.now();
+    fedNanos = Long.MIN_VALUE;
+    if (wasFed) {
       renewNanos = Math.min(renewNanos, context.inMillis(REPEAT_MILLIS));
     }
   }
@@ -362,9 +391,9 @@ public final class ReplicationController implements Controller {
     }
     if (renewNanos <= context.now()) {
       NodeId later = voters.ofLaterEpoch(follows ? turns : turns / 2);
-      if ((follows || fedUntilNanos > context.now()) && later == null) {
+      if ((follows || fedUntilNanos() > context.now()) && later == null) {
         source = null;
-        renewNanos = follows ? context.inMillis(RENEW_MILLIS) : fedUntilNanos;
+        renewNanos = follows ? context.inMillis(RENEW_MILLIS) : feedCheckNanos();
         return;
       }
       // A late host gives its voter time to respond: another may cost a handshake, and the
