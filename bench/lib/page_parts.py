@@ -157,6 +157,19 @@ def scale(output: str) -> Section:
                     "![Detection time, reconvergence time, peak traffic and peak work by cluster size](pictures/scale.svg)"], {})
 
 
+def heal(output: str) -> Section:
+    titles = ["Declared failed, median pair (s)", "Declared failed, last pair (s)", "Alive again, median pair (s)",
+              "Alive again, last pair (s)", "False failures", "CPU, idle (ms per host)",
+              "CPU, partition above idle (ms per host)", "CPU, heal above idle (ms per host)"]
+    runs = re.split(r"^(?=\d+ hosts, phases)", output, flags=re.MULTILINE)[1:]
+    heads = [find(rf"^(\d+) hosts, phases of (\d+) s, load average {NUMBER}", run) for run in runs]
+    columns = [f"{hosts} hosts, {kind}" for hosts, _, _ in heads for kind in ("real", "simulated")]
+    rows = [[title, *(cell.replace("inf", "Not within the phase") for run in runs for cell in printed_row(title, run)[1:3])]
+            for title in titles]
+    loads = " and ".join(f"{load} with {hosts} hosts" for hosts, _, load in heads)
+    return Section([table(["", *columns], *rows), f"Each phase lasted {heads[0][1]} s. The load average was {loads}."], {})
+
+
 PARTS = {
     "containers": Part(containers, "bench/workloads/containers --only start --only outbound --only outside --only dns",
                        smoke="--rounds 1"),
@@ -169,4 +182,5 @@ PARTS = {
     "registry": Part(registry, "bench/cluster/registry --clients 16,64", smoke="--runs 1 --seconds 1 --before 1",
                      version="etcd --version"),
     "scale": Part(scale, 'bench/simulation/scale --results "$RESULTS"', "100 1000", "65", chart="scale.svg"),
+    "heal": Part(heal, "bench/cluster/heal", "10 20", "2 --seconds 2"),
 }
