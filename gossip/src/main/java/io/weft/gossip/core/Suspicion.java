@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Suspicion implements FailureState {
   private static final int RUNNING_GRACE_FACTOR = 3;
+
+  /** The default settings' longest grace. Slower settings do not make a stall any longer. */
+  private static final long MAX_STALL_NANOS = 36_000 * Step.NANOS_PER_MILLI;
+
   private static final long STALL_MEMORY_NANOS = 120_000 * Step.NANOS_PER_MILLI;
 
   private final long startNanos;
@@ -148,7 +152,11 @@ final class Suspicion implements FailureState {
       return Math.max(deadlineNanos, startNanos + minNanos);
     }
     // A link stays open only while its keepalives arrive.
-    return startNanos + graceNanos * (heard || linked ? RUNNING_GRACE_FACTOR : 1);
+    long endNanos = startNanos + graceNanos * (heard || linked ? RUNNING_GRACE_FACTOR : 1);
+    // The port is checked only once, and the suspect may have stopped since (INV-MEM-1).
+    return heard && !linked
+        ? Math.min(endNanos, heardNanos + Math.max(graceNanos, MAX_STALL_NANOS))
+        : endNanos;
   }
 
   /**
