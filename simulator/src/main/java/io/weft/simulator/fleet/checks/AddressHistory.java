@@ -137,7 +137,7 @@ public final class AddressHistory {
     int readers = fleet.scenario().expect().checks("INV-MEM-5") ? READERS : 0;
     for (FleetHost host : fleet.running().stream().limit(readers).toList()) {
       HostCore core = host.core();
-      if (core != null) {
+      if (core != null && !monitor.isStuckBehindAWorker(host)) {
         read(host.spec.name(), core);
       }
     }

@@ -102,7 +102,9 @@ public final class Convergence {
     if (quorum) {
       registry(core, needed, missing);
     }
-    if (extent == Extent.ALL && missing.found.isEmpty()) {
+    if (extent == Extent.ALL
+        && missing.found.isEmpty()
+        && core.stream().noneMatch(monitor::isStuckBehindAWorker)) {
       endpoints(core, missing);
       forwarding.entries(core, missing);
       if (!missing.isFull()) {

@@ -105,6 +105,20 @@ public final class InvariantMonitor implements HostMonitor {
     return quorum.isExcused();
   }
 
+  /**
+   * Whether the host's replica is older than a worker's, with no quorum left to update it.
+   * INV-SEC-7 then makes the host ignore that worker's endpoints in newer leases.
+   */
+  boolean isStuckBehindAWorker(FleetHost host) {
+    HostCore core = host.core();
+    return core != null
+        && quorumDestroyed()
+        && fleet.running().stream()
+            .filter(other -> other.spec.worker() != null)
+            .map(FleetHost::core)
+            .anyMatch(worker -> worker != null && worker.registryIndex() > core.registryIndex());
+  }
+
   public FrameWays ways() {
     return ways;
   }
