@@ -192,11 +192,7 @@ final class SparseMeshTest {
 
   @Test
   void aLateHostDoesNotMistakeItsOwnDelayForALostQuorum() {
-    SimHost late =
-        world.live().stream()
-            .filter(h -> !world.voters().contains(h.number))
-            .findFirst()
-            .orElseThrow();
+    SimHost late = nonVoter();
     Set<Integer> asked = new TreeSet<>();
     runStarved(late, 5);
     world.network.filter =
@@ -221,11 +217,7 @@ final class SparseMeshTest {
 
   @Test
   void pastStarvationDoesNotDelayTheWatchThatReplacesASilentFeed() {
-    SimHost late =
-        world.live().stream()
-            .filter(h -> !world.voters().contains(h.number))
-            .findFirst()
-            .orElseThrow();
+    SimHost late = nonVoter();
     runStarved(late, 10);
     world.network.filter =
         (_, to, channel, bytes) ->
@@ -235,6 +227,13 @@ final class SparseMeshTest {
       world.run(1_000);
       assertThat(late.core().registryAgeMillis()).as("after %d s", second).isEmpty();
     }
+  }
+
+  private SimHost nonVoter() {
+    return world.live().stream()
+        .filter(h -> !world.voters().contains(h.number))
+        .findFirst()
+        .orElseThrow();
   }
 
   private void runStarved(SimHost host, int seconds) {
