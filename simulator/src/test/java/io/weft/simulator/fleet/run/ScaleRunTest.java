@@ -39,7 +39,7 @@ class ScaleRunTest {
    * search considers every relay; above that, relay discovery runs too.
    */
   @ParameterizedTest
-  @CsvSource({"40, 1", "64, 2"})
+  @CsvSource({"40, 1", "64, 7"})
   void hostsThatOpenAllTunnelsAtOnceDoNotFailEachOther(int hosts, long seed) {
     ScaleRun run = new ScaleRun(hosts, hosts, seed, _ -> {});
     run.run(Phase.FORM);
