@@ -13,6 +13,7 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.replication.StateHashCheck;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
@@ -91,6 +92,33 @@ class UpgradeTest {
     byte[] old = HostWorld.request(3, token).toBuilder().clearFeatureLevel().build().toByteArray();
     assertThat(world.ask(1, old).getError()).contains("only level 1", "upgrade Weft");
     assertThat(world.ask(2, 1, token).getError()).as("the token is still unused").isEmpty();
+  }
+
+  @Test
+  void aGatedRequestWaitsForTheGenesisEntry() {
+    SimHost founder = world.add(1, HostWorld.identity(1));
+    founder.founds = true;
+    founder.start();
+    assertThat(founder.registry().created()).isFalse();
+    world.submit(1, INTERNAL.withDockerInterfaces(DockerInterfaces.TWO));
+    assertThat(founder.registry().network("back").orElseThrow().dockerInterfaces())
+        .isEqualTo(DockerInterfaces.TWO);
+  }
+
+  @Test
+  void aGatedRequestOnANewHostWaitsForTheRegistryUntilItsTimeout() {
+    world.founded();
+    world.network.filter = (_, _, channel, _) -> channel != Channel.REGISTRY;
+    world.admit(2, world.ask(2, 1, world.token(1, 1)));
+    assertThat(world.await(world.begin(2, INTERNAL)).refusal().message())
+        .contains("nothing was changed", "has not received the registry");
+
+    world.network.filter = (_, _, _, _) -> true;
+    world.get(2).crash();
+    world.get(2).start();
+    assertThat(world.get(2).registry().created()).isFalse();
+    world.submit(2, INTERNAL);
+    assertThat(world.get(1).registry().network("back")).isPresent();
   }
 
   @Test
