@@ -16,9 +16,11 @@ import io.weft.raft.patch.Patch;
 import io.weft.raft.patch.ReadAfterFirstEntry;
 import io.weft.raft.patch.RefuseStaleConfigure;
 import io.weft.raft.patch.StepDownOnConfigure;
+import io.weft.raft.patch.TimeAppendsMonotonically;
 import io.weft.raft.patch.VoteAfterLogReset;
 import io.weft.raft.patch.VoteForUnknown;
 import io.weft.raft.scenario.AppendOutlivesItsTerm;
+import io.weft.raft.scenario.ClockStepsBack;
 import io.weft.raft.scenario.ConfigureOfALaterTerm;
 import io.weft.raft.scenario.ConfigureOfAnOldTerm;
 import io.weft.raft.scenario.LeaderLostDuringCatchUp;
@@ -181,5 +183,14 @@ class PatchesTest {
         ClampPendingAppends.class,
         "LEADER, sends heartbeats: false",
         "LEADER, sends heartbeats: true");
+  }
+
+  @Test
+  void patch21HeartbeatsIgnoreAStepOfTheLogsClock() throws Exception {
+    shows(
+        ClockStepsBack.class,
+        TimeAppendsMonotonically.class,
+        "first entry has log time: true, floods b: true",
+        "first entry has log time: true, floods b: false");
   }
 }

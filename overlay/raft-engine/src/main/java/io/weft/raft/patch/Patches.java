@@ -27,7 +27,8 @@ public final class Patches {
           new OneChangeAtATime(),
           new CampaignAfterCatchUp(),
           new KeepElectionTimer(),
-          new ClampPendingAppends());
+          new ClampPendingAppends(),
+          new TimeAppendsMonotonically());
 
   /** Adaptations: injected clock, timeouts and thread, and fewer dependencies. */
   public static final List<Patch> ADAPTATIONS =

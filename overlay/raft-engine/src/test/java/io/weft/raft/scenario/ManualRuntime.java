@@ -22,6 +22,11 @@ final class ManualRuntime implements RaftRuntime {
   private final Random random = new Random(1);
   private long nowNanos;
   private long order;
+  private long originMillis = 1_800_000_000_000L;
+
+  void stepWallClock(long millis) {
+    originMillis += millis;
+  }
 
   /** Runs until the condition holds, at most so many virtual milliseconds. */
   void runUntil(BooleanSupplier condition, long maxMillis) {
@@ -56,7 +61,7 @@ final class ManualRuntime implements RaftRuntime {
 
   @Override
   public long wallMillis() {
-    return 1_800_000_000_000L + nowNanos / 1_000_000;
+    return originMillis + nowNanos / 1_000_000;
   }
 
   @Override

@@ -48,6 +48,8 @@ final class Member implements AutoCloseable {
   /** Whether answers to appends that carry entries get lost on the way. */
   boolean loseAnswersToEntries;
 
+  int appendsSent;
+
   private final Map<String, Function<Object, CompletableFuture<?>>> handlers = new HashMap<>();
 
   Member(String... others) throws IOException {
@@ -129,6 +131,9 @@ final class Member implements AutoCloseable {
       return null;
     }
     CompletableFuture<Object> answer = new CompletableFuture<>();
+    if (args[1] instanceof AppendRequest) {
+      appendsSent++;
+    }
     boolean lost =
         loseAnswersToEntries && args[1] instanceof AppendRequest r && !r.entries().isEmpty();
     if (lost) {

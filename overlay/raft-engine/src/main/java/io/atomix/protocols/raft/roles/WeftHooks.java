@@ -20,6 +20,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.system.Configuration;
 import io.atomix.storage.journal.Indexed;
+import io.weft.raft.RaftRuntime;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.time.Instant;
@@ -153,6 +154,11 @@ public final class WeftHooks {
                   }
                 });
     return answer;
+  }
+
+  /** Patch 21: a monotonic clock. It is never negative, because Atomix takes zero for "never". */
+  public static long monotonicMillis() {
+    return RaftRuntime.nanoTime() / 1_000_000 - Long.MIN_VALUE / 1_000_000;
   }
 
   /** Whether this node is catching up to become a voter. */
