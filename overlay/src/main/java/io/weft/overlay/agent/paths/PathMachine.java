@@ -272,6 +272,10 @@ final class PathMachine {
     if (isDefault() || (best.kind == Candidate.Kind.ESP && permitsRawEsp())) {
       return home;
     }
+    // A restarted peer accepts the SA that it inherited only as raw ESP (INV-NET-4).
+    if (mode() == PathMode.ESP && !detours() && host.isExchangingKeys(peer)) {
+      return home;
+    }
     var selected =
         new SelectedPath(
             record.vtep(),

@@ -314,7 +314,14 @@ final class PathProber {
   }
 
   private boolean isEligible(Candidate candidate) {
-    if (candidate == path.current() || candidate.isUdp()) {
+    if (candidate == path.current()) {
+      return true;
+    }
+    // The old SA may be one that a restarted peer inherited, and can accept only on this path.
+    if (machine.isDefault() && home.history.works(context.now()) && host.isExchangingKeys(peer)) {
+      return false;
+    }
+    if (candidate.isUdp()) {
       return true;
     }
     if (context.budget.isLate() && machine.isDefault()) {

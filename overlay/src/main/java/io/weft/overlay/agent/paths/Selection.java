@@ -30,6 +30,7 @@ final class Selection {
   private Candidate current;
   private @Nullable Candidate challenger;
   private long challengeEndsNanos;
+  private boolean failingOver;
   private final Backoff hold = new Backoff(MIN_HOLD_MILLIS, MAX_HOLD_MILLIS);
   private long stableAtNanos = Long.MIN_VALUE;
   private String reason = "";
@@ -47,9 +48,9 @@ final class Selection {
     return reason;
   }
 
-  /** Whether a better candidate is waiting out the hold-down time. */
+  /** Whether a switch waits for more probes, or for the hold-down time. */
   boolean isChallenged() {
-    return challenger != null;
+    return challenger != null || failingOver;
   }
 
   /**
@@ -71,6 +72,7 @@ final class Selection {
         return;
       }
     }
+    failingOver = !others.isEmpty() && current.history.misses(now) >= CAREFUL_PROBES;
     List<Candidate> better = Candidate.filter(others, this::isBetter);
     if (better.isEmpty() || !current.history.works(now)) {
       challenger = null;
@@ -119,6 +121,7 @@ final class Selection {
       hold.reset();
     }
     current = next;
+    failingOver = false;
     challenger = null;
     reason = why;
   }
