@@ -2,6 +2,7 @@ package io.weft.gossip.transport.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -36,6 +37,9 @@ final class LinkHandler extends ByteToMessageDecoder {
       return 1;
     }
 
+    /** The link has timed out, and only the stretch keeps it open. */
+    default void overdue(LinkHandler link) {}
+
     /** The handshake and hello are complete; {@code peer} is null without a certificate. */
     void ready(LinkHandler link, @Nullable NodeId peer);
 
@@ -44,6 +48,8 @@ final class LinkHandler extends ByteToMessageDecoder {
     /** The link closed; {@code wasReady} is true if {@link #ready} was called. */
     void ended(LinkHandler link, boolean wasReady, String cause);
   }
+
+  private static final String TIMED_OUT = "peer keepalive timed out";
 
   private final Owner owner;
   private final boolean dialled;
@@ -91,6 +97,21 @@ final class LinkHandler extends ByteToMessageDecoder {
     close(why);
   }
 
+  /** Closes an overdue link and discards its unsent data. May be called on any thread. */
+  void abortIfOverdue() {
+    ChannelHandlerContext ctx = context;
+    if (ctx != null) {
+      ctx.executor()
+          .execute(
+              () -> {
+                if (timeouts > 0 && ctx.channel().isActive()) {
+                  ctx.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+                  close(TIMED_OUT);
+                }
+              });
+    }
+  }
+
   private void close(String why) {
     ChannelHandlerContext ctx = context;
     if (!ended && ctx != null) {
@@ -115,9 +136,11 @@ final class LinkHandler extends ByteToMessageDecoder {
       }
     } else if (event instanceof IdleStateEvent idle) {
       if (idle.state() == IdleState.READER_IDLE) {
-        timeouts = idle.isFirst() ? 1 : timeouts + 1;
+        timeouts++;
         if (!ready || timeouts >= owner.stretch()) {
-          close("peer keepalive timed out");
+          close(TIMED_OUT);
+        } else {
+          owner.overdue(this);
         }
       } else if (ready) {
         ctx.writeAndFlush(LinkFrames.keepalive(ctx.alloc()));
@@ -146,6 +169,7 @@ final class LinkHandler extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+    timeouts = 0;
     if (!authenticated || ended) {
       in.skipBytes(in.readableBytes());
       return;

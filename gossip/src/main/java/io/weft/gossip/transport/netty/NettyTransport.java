@@ -277,7 +277,7 @@ public final class NettyTransport implements Transport {
   }
 
   private void dial(EventLoop loop, long linkId, PeerAddress to, @Nullable NodeId expected) {
-    LinkHandler handler = new LinkHandler(new Dialled(linkId), true, expected);
+    LinkHandler handler = new LinkHandler(new Dialled(linkId, to), true, expected);
     connect(
             loop,
             to,
@@ -422,15 +422,26 @@ public final class NettyTransport implements Transport {
 
   private final class Dialled implements LinkHandler.Owner {
     private final long id;
+    private final PeerAddress address;
     private final SslContext tls = clientTls;
 
-    Dialled(long id) {
+    Dialled(long id, PeerAddress address) {
       this.id = id;
+      this.address = address;
     }
 
     @Override
     public int stretch() {
       return stretch;
+    }
+
+    /**
+     * Starvation does not explain a silent port. A link that outlasted a partition would stall
+     * until TCP's next retransmission, and then deliver all its stale messages at once.
+     */
+    @Override
+    public void overdue(LinkHandler link) {
+      checkPort(address, () -> {}, link::abortIfOverdue);
     }
 
     @Override

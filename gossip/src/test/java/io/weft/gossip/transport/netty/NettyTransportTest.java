@@ -111,6 +111,30 @@ class NettyTransportTest extends TransportContract {
   }
 
   @Test
+  @Tag("ci")
+  void aStarvedHostKeepsASilentLinkOnlyIfThePeersPortIsOpen() throws IOException {
+    NettyTransport starved = (NettyTransport) member(1);
+    starved.stretchTimeouts(16);
+    Recorder heard = new Recorder();
+    starved.start(heard);
+    Transport peer = member(2);
+    peer.start(new Recorder());
+    try (var toSlowPeer = new Forwarder(peer.localAddress());
+        var toLostPeer = new Forwarder(peer.localAddress())) {
+      starved.dial(2, toSlowPeer.address(), idOf(2));
+      assertThat(await(() -> heard.has("dialed 2"))).isTrue();
+      toSlowPeer.dropData();
+      starved.dial(4, toLostPeer.address(), idOf(2));
+      assertThat(await(() -> heard.has("dialed 4"))).isTrue();
+      toLostPeer.dropData();
+      toLostPeer.closePort();
+
+      assertThat(await(() -> heard.has("closed 4 peer keepalive timed out"))).isTrue();
+      assertThat(heard.has("closed 2")).isFalse();
+    }
+  }
+
+  @Test
   void aJoinerWithoutCertificateAsksAndIsAnswered() throws IOException {
     Transport b = member(2);
     b.start(answering(b));
