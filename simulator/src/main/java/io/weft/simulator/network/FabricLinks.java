@@ -297,11 +297,13 @@ public final class FabricLinks {
     int from = link.hosts[end];
     int to = link.hosts[1 - end];
     long delay = fabric.latency(from, to, bytes);
-    double loss = faults.loss(fabric.profiles[from][to].loss(), from, to);
+    double base = fabric.profiles[from][to].loss();
+    double loss = faults.loss(base, from, to);
     long resend = RESEND_NANOS;
     while (loss > 0 && resend < DEAD_LINK_NANOS && fabric.randoms[from].nextDouble() < loss) {
       delay += resend;
       resend *= 2;
+      loss = faults.lossAt(world.nowNanos() + delay, base, from, to);
     }
     link.lastArrivalNanos[end] = Math.max(world.nowNanos() + delay, link.lastArrivalNanos[end] + 1);
     if (link.lastArrivalNanos[end] - world.nowNanos() > DEAD_LINK_NANOS) {

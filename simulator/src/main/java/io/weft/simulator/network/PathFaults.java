@@ -12,10 +12,14 @@ public final class PathFaults {
   private final List<List<Double>> reorder = new ArrayList<>();
   private final long[] delayNanos;
 
+  /** When each host's last loss fault ends; 0 if that is unknown. */
+  private final long[] lossEndNanos;
+
   PathFaults(int hosts) {
     udp = new int[hosts][hosts];
     tcp = new int[hosts][hosts];
     delayNanos = new long[hosts];
+    lossEndNanos = new long[hosts];
     for (int i = 0; i < hosts; i++) {
       loss.add(new ArrayList<>());
       duplicate.add(new ArrayList<>());
@@ -57,6 +61,11 @@ public final class PathFaults {
     change(loss.get(host), rate, on);
   }
 
+  /** Announces the end of a loss fault, so that TCP's later retransmissions are spared. */
+  public void lossEndsAt(int host, long nanos) {
+    lossEndNanos[host] = Math.max(lossEndNanos[host], nanos);
+  }
+
   public void duplicate(int host, double rate, boolean on) {
     change(duplicate.get(host), rate, on);
   }
@@ -80,6 +89,15 @@ public final class PathFaults {
 
   double loss(double base, int from, int to) {
     return together(base, loss.get(from), loss.get(to));
+  }
+
+  /** The expected loss at a later time. */
+  double lossAt(long nanos, double base, int from, int to) {
+    return together(base, lossRatesAt(nanos, from), lossRatesAt(nanos, to));
+  }
+
+  private List<Double> lossRatesAt(long nanos, int host) {
+    return lossEndNanos[host] != 0 && nanos > lossEndNanos[host] ? List.of() : loss.get(host);
   }
 
   double duplicate(double base, int from, int to) {

@@ -224,6 +224,13 @@ public final class Nemesis {
 
   private void apply(FaultSpec fault, boolean on) {
     network.apply(fault, on);
+    if (on && fault.effect() instanceof Effect.Loss) {
+      long endNanos =
+          fault.forMillis() == 0
+              ? Long.MAX_VALUE
+              : fleet.world().nowNanos() + FleetHost.millis(fault.forMillis());
+      fault.hosts().forEach(host -> fleet.fabric().faults().lossEndsAt(host, endNanos));
+    }
     if (fault.kind().cuts()) {
       monitor.measures().detection().update();
     }
