@@ -2,6 +2,7 @@ package io.weft.simulator.fleet.checks;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.PeerAddress;
+import io.weft.security.identity.NodeId;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * INV-SYN-4: reconnection backs off with jitter, so that peers do not all redial a host at once.
  */
 final class DialMonitor {
-  /** Limit per host, address and {@link #DIAL_WINDOW_NANOS}. */
+  /** Limit per {@link Target} and {@link #DIAL_WINDOW_NANOS}. */
   private static final int MAX_DIALS = 35;
 
   private static final long DIAL_WINDOW_NANOS = 10_000_000_000L;
@@ -32,7 +33,7 @@ final class DialMonitor {
 
   private static final double TOLERANCE = 0.02;
 
-  /** One host's recent dials to one address. */
+  /** One host's recent dials to one peer's address. Peers that share one back off separately. */
   private static final class Target {
     private final List<Long> times = new ArrayList<>();
     private long failedNanos = -1;
@@ -57,9 +58,9 @@ final class DialMonitor {
     open.keySet().removeIf(key -> key.startsWith(host.number + "/"));
   }
 
-  void dialled(FleetHost host, long linkId, PeerAddress to) {
+  void dialled(FleetHost host, long linkId, PeerAddress to, @Nullable NodeId peer) {
     long now = fleet.world().nowNanos();
-    Target target = targets.computeIfAbsent(host.number + ">" + to, key -> new Target());
+    Target target = targets.computeIfAbsent(host.number + ">" + to + peer, _ -> new Target());
     open.put(host.number + "/" + linkId, target);
     // Under a quota, dials that failed together wait for the CPU together, whatever their backoff.
     if (target.failedNanos >= 0 && !host.cpu().isLimited()) {

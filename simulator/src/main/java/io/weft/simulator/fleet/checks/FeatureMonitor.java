@@ -37,6 +37,7 @@ public final class FeatureMonitor implements Probes {
   private final RelayGraph graph;
   private final Containers containers;
   private final RoundTrips trips;
+  private final QuorumLoss quorum;
   private final Services services;
   private final SubnetRoutes routes;
   private final PolicyMonitor policies;
@@ -49,7 +50,8 @@ public final class FeatureMonitor implements Probes {
   private final Map<List<Object>, Long> lapsedMillis = new LinkedHashMap<>();
   private long checkedMillis;
 
-  FeatureMonitor(Fleet fleet, RaftTruth truth, FrameWays ways) {
+  FeatureMonitor(Fleet fleet, RaftTruth truth, FrameWays ways, QuorumLoss quorum) {
+    this.quorum = quorum;
     this.fleet = fleet;
     this.truth = truth;
     this.ways = ways;
@@ -218,6 +220,7 @@ public final class FeatureMonitor implements Probes {
         core,
         hosts,
         live.stream().filter(c -> hosts.contains(c.host)).toList(),
-        votes * 2 > voters.size());
+        // The registry's voters count only once Raft has admitted them, which needs a quorum too.
+        votes * 2 > voters.size() && !quorum.isExcused());
   }
 }

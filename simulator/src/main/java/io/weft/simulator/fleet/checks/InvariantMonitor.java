@@ -94,7 +94,7 @@ public final class InvariantMonitor implements HostMonitor {
     this.availability = new AvailabilityMonitor(fleet, quorum, measures);
     this.load = new LoadMonitor(fleet, quorum);
     this.dials = new DialMonitor(fleet);
-    this.features = new FeatureMonitor(fleet, truth, ways);
+    this.features = new FeatureMonitor(fleet, truth, ways, quorum);
   }
 
   public RaftTruth truth() {
@@ -361,9 +361,9 @@ public final class InvariantMonitor implements HostMonitor {
   }
 
   @Override
-  public void dialled(int number, long linkId, PeerAddress to) {
+  public void dialled(int number, long linkId, PeerAddress to, @Nullable NodeId peer) {
     measures.count("dials");
-    dials.dialled(fleet.host(number), linkId, to);
+    dials.dialled(fleet.host(number), linkId, to, peer);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
+import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.DesiredState;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public interface HostMonitor {
 
   void sent(int from, int to, @Nullable Channel channel, int bytes);
 
-  void dialled(int number, long linkId, PeerAddress to);
+  void dialled(int number, long linkId, PeerAddress to, @Nullable NodeId peer);
 
   void dialAnswered(int number, long linkId, boolean isOpen);
 

@@ -101,7 +101,7 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void dial(long linkId, PeerAddress to, @Nullable NodeId expected) {
-    host.environment().monitor().dialled(host.number(), linkId, to);
+    host.environment().monitor().dialled(host.number(), linkId, to, expected);
     then(() -> fabric().links().dial(host.number(), linkId, to, expected));
   }
 

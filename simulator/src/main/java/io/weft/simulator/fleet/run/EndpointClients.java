@@ -9,6 +9,7 @@ import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.simulator.fleet.checks.AddressHistory;
 import io.weft.simulator.fleet.checks.InvariantMonitor;
@@ -249,7 +250,8 @@ final class EndpointClients {
                 gone -> call.done(),
                 refusal -> {
                   call.refused(refusal.message());
-                  monitor.detached(id, false);
+                  // An earlier request may be detaching an endpoint that is not found.
+                  monitor.detached(id, refusal.kind() == Refusal.Kind.NOT_FOUND);
                   monitor.refused(host.number, refusal);
                 })));
   }
