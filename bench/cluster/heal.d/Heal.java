@@ -7,6 +7,7 @@ import io.weft.simulator.fleet.model.FleetHost;
 import io.weft.simulator.scenario.ScenarioResult;
 import io.weft.simulator.scenario.Scenarios;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
  * The simulated half of {@code bench/cluster/heal}. Runs a scenario, and prints as JSON its events,
  * the warm costs, and what the hosts have done by each of the given times.
  *
- * <p>Arguments: SCENARIO_TEXT SEED SECOND...
+ * <p>Arguments: SCENARIO_TEXT SEED SPEEDS SECOND... SPEEDS is a JSON object that divides the cost
+ * of each operation that it names.
  */
 public final class Heal implements RunObserver {
   private static final long SECOND = 1_000_000_000L;
@@ -28,7 +30,10 @@ public final class Heal implements RunObserver {
 
   private final List<Event> events = new ArrayList<>();
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws IOException, ReflectiveOperationException {
+    for (var speed : new ObjectMapper().readTree(args[2]).properties()) {
+      speedUp(CpuCost.valueOf(speed.getKey()), speed.getValue().asDouble());
+    }
     ScenarioResult parsed = Scenarios.parse("heal.yaml", args[0]);
     if (!(parsed instanceof ScenarioResult.Valid valid)) {
       throw new IllegalArgumentException(parsed.toString());
@@ -37,7 +42,7 @@ public final class Heal implements RunObserver {
     FleetRun run = new FleetRun(valid.scenario(), Long.parseLong(args[1]), observer);
     run.schedule();
     List<Map<CpuCost, Usage>> samples = new ArrayList<>();
-    for (int i = 2; i < args.length; i++) {
+    for (int i = 3; i < args.length; i++) {
       run.looking(Long.parseLong(args[i]) * SECOND);
       samples.add(usage(run));
     }
@@ -51,6 +56,15 @@ public final class Heal implements RunObserver {
     new ObjectMapper()
         .writeValue(
             System.out, Map.of("events", observer.events, "samples", samples, "costs", costs));
+  }
+
+  /** Uses reflection, because a run must otherwise depend only on its scenario and seed. */
+  private static void speedUp(CpuCost cost, double factor) throws ReflectiveOperationException {
+    for (String name : List.of("coldNanos", "warmNanos")) {
+      Field field = CpuCost.class.getDeclaredField(name);
+      field.setAccessible(true);
+      field.setLong(cost, Math.round(field.getLong(cost) / factor));
+    }
   }
 
   private static Map<CpuCost, Usage> usage(FleetRun run) {

@@ -13,15 +13,17 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.LogManager;
 
 /**
- * For bench/simulation/cpu-costs: the CPU time of all threads, JIT included, per operation and
- * host.
+ * For bench/simulation/cpu-costs: the CPU time of all threads, per operation and host. The JIT
+ * compilers count, unless the argument is {@code --without-jit}.
  */
 final class Costs {
   private static final int SAMPLES = 30;
@@ -29,12 +31,15 @@ final class Costs {
   private static final int WARM_UP = 500;
   private static final Semaphore EVENTS = new Semaphore(0);
 
+  private static boolean withoutJit;
+
   private interface Operation {
     void run(int number) throws Exception;
   }
 
   public static void main(String[] args) throws Exception {
     LogManager.getLogManager().reset();
+    withoutJit = List.of(args).contains("--without-jit");
     ClusterSecret secret = ClusterSecret.generate("bench");
     NodeIdentity a = secret.identity("a", Instant.now());
     NodeIdentity b = secret.identity("b", Instant.now());
@@ -117,7 +122,10 @@ final class Costs {
   private static long cpuNanos() throws IOException {
     long sum = 0;
     for (File task : new File("/proc/self/task").listFiles()) {
-      sum += Long.parseLong(Files.readString(task.toPath().resolve("schedstat")).split(" ")[0]);
+      Path thread = task.toPath();
+      if (!withoutJit || !Files.readString(thread.resolve("comm")).contains(" Compiler")) {
+        sum += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]);
+      }
     }
     return sum;
   }
