@@ -42,6 +42,9 @@ public interface FabricHost {
   /** A message on a link, in the order in which it was sent. */
   void message(long linkId, Channel channel, byte[] bytes);
 
+  /** A keepalive was sent or received. */
+  default void keepalive() {}
+
   /** A link closed. */
   void closed(long linkId, String cause);
 }

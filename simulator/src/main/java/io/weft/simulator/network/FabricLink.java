@@ -30,6 +30,9 @@ final class FabricLink {
   final long[] lastArrivalNanos = {0, 0};
   final int[] bytesOnTheWay = {0, 0};
 
+  /** When each end last sent a message. */
+  final long[] sentNanos = {0, 0};
+
   /** When each end last received anything. */
   final long[] heardNanos = {0, 0};
 

@@ -26,11 +26,15 @@ public final class FabricLinks {
   /** TCP's initial retransmission timeout, which doubles (RFC 6298, with Linux's minimum). */
   private static final long RESEND_NANOS = 200_000_000L;
 
+  /** Linux resends an unanswered SYN at this interval (tcp_syn_linear_timeouts). */
+  private static final long SYN_RESEND_NANOS = 1_000_000_000L;
+
   private final World world;
   private final Fabric fabric;
   private final FabricHost[] hosts;
   private final Addressing addressing;
   private final PathFaults faults;
+  private final Keepalives keepalives;
   private final long[] lives;
   private final List<FabricLink> links = new ArrayList<>();
   private final List<Map<Long, FabricLink>> linksByHost = new ArrayList<>();
@@ -43,6 +47,7 @@ public final class FabricLinks {
     this.hosts = hosts;
     addressing = fabric.addressing();
     faults = fabric.faults();
+    keepalives = new Keepalives(world, hosts);
     lives = new long[hosts.length];
     frozen = new boolean[hosts.length];
     for (int i = 0; i < hosts.length; i++) {
@@ -155,23 +160,34 @@ public final class FabricLinks {
     }
     long there = fabric.latency(from, to, Fabric.HEADER_BYTES);
     PeerAddress sender = addressing.tcpSource(from, to);
-    world.after(
-        there,
+    long deadlineNanos = world.nowNanos() + there + DIAL_NANOS;
+    Runnable timeOut =
+        () -> world.at(deadlineNanos, () -> refuse(from, life, linkId, "no response"));
+    Runnable arrived =
         () -> {
-          if (!faults.tcpPasses(from, to) || !address.equals(addressing.address(to))) {
-            world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
-            return;
-          }
-          switch (hosts[to].door()) {
-            case DEAD, FROZEN ->
-                world.after(DIAL_NANOS, () -> refuse(from, life, linkId, "no response"));
+          switch (address.equals(addressing.address(to))
+              ? hosts[to].door()
+              : FabricHost.Door.DEAD) {
+            case DEAD, FROZEN -> timeOut.run();
             case CLOSED ->
                 world.after(
                     fabric.latency(to, from, Fabric.HEADER_BYTES),
                     () -> refuse(from, life, linkId, "connection refused"));
             case OPEN -> handshake(from, life, sender, linkId, to, expected, anonymous);
           }
-        });
+        };
+    world.after(there, () -> sendSyn(from, to, deadlineNanos, arrived, timeOut));
+  }
+
+  /** Resends a blocked SYN, so that a dial from before a heal can still succeed. */
+  private void sendSyn(int from, int to, long deadlineNanos, Runnable arrived, Runnable timeOut) {
+    if (faults.tcpPasses(from, to)) {
+      arrived.run();
+    } else if (world.nowNanos() + SYN_RESEND_NANOS < deadlineNanos) {
+      world.after(SYN_RESEND_NANOS, () -> sendSyn(from, to, deadlineNanos, arrived, timeOut));
+    } else {
+      timeOut.run();
+    }
   }
 
   private void handshake(
@@ -240,6 +256,7 @@ public final class FabricLinks {
     link.open[FabricLink.DIALLER] = true;
     link.open[FabricLink.ACCEPTOR] = true;
     links.add(link);
+    keepalives.start(link);
     linksByHost.get(from).put(linkId, link);
     linksByHost.get(to).put(acceptedId, link);
     fabric.trace(2, from, to, 0);
@@ -288,6 +305,7 @@ public final class FabricLinks {
   }
 
   private void transmit(FabricLink link, int end, FabricLink.Sent sent) {
+    link.sentNanos[end] = world.nowNanos();
     link.onTheWay(end).addLast(sent);
     link.bytesOnTheWay[end] += sent.weight();
     world.at(arrival(link, end, sent.weight()), () -> arrive(link, end));

@@ -8,7 +8,7 @@ workload:
   - {at: 6s, attach: {network: blue, perHost: 1}}
 faults:
   # Above twice the idle level, since a smaller quota excuses INV-LOAD-1.
-  - {at: 30s, cpu: {hosts: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10], cores: 0.3, shared: true}}
+  - {at: 30s, cpu: {hosts: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10], cores: 0.33, shared: true}}
   - {at: 35s, for: 40s, cpu: {hosts: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10], cores: 0.02, shared: true}}
 expect:
   convergedWithin: 60s

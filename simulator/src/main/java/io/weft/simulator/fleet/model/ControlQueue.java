@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.model;
 
+import io.weft.gossip.transport.Channel;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import java.util.ArrayDeque;
@@ -106,9 +107,11 @@ final class ControlQueue {
   }
 
   private void receive(HostInput input) {
-    if (isDatagram(input)) {
+    if (input instanceof HostInput.Datagram) {
       host.cpu().charge(CpuCost.DATAGRAM);
-    } else if (input instanceof HostInput.Message) {
+    } else if (input instanceof HostInput.PathProbe) {
+      host.cpu().charge(CpuCost.PATH_PROBE);
+    } else if (input instanceof HostInput.Message message && message.channel() != Channel.RAFT) {
       host.cpu().charge(CpuCost.DISPATCH);
     }
   }

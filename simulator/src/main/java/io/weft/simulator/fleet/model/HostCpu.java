@@ -62,6 +62,14 @@ public final class HostCpu {
     return account(CpuCost.MESSAGE);
   }
 
+  /** As {@link #charge}, for a received tunnel probe, which wakes an idle probe thread. */
+  long chargeTunnelProbe() {
+    if (probes.backlog() == 0) {
+      asleepNanos = 0;
+    }
+    return charge(CpuCost.DATAGRAM);
+  }
+
   /** Attributes all further work to a new profile, which costs the simulator some time. */
   public WorkProfile startProfile() {
     profile = new WorkProfile();

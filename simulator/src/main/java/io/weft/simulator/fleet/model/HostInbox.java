@@ -100,6 +100,11 @@ final class HostInbox implements FabricHost {
   }
 
   @Override
+  public void keepalive() {
+    host.cpu().transport.run(host.cpu().charge(CpuCost.MESSAGE), () -> {});
+  }
+
+  @Override
   public void closed(long linkId, String cause) {
     Joining command = host.joining();
     if (command != null) {

@@ -91,7 +91,7 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void sendPathProbe(PeerAddress to, byte[] bytes) {
-    host.cpu().charge(CpuCost.DATAGRAM);
+    host.cpu().charge(CpuCost.PATH_PROBE);
     if (to.port() == TunnelPath.RAW_ESP_PORT) {
       then(() -> fabric().rawEsp(host.number(), to, bytes));
     } else {

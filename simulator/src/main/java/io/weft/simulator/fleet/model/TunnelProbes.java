@@ -122,7 +122,7 @@ public final class TunnelProbes {
     void receive(PathInput packet) {
       HostCpu cpu = host.cpu();
       if (cpu.probes.backlog() < ProcessScheduler.MAX_WAITING_DATAGRAMS) {
-        cpu.probes.run(cpu.charge(CpuCost.DATAGRAM), () -> step(packet));
+        cpu.probes.run(cpu.chargeTunnelProbe(), () -> step(packet));
       }
     }
 
