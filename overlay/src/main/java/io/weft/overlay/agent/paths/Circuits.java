@@ -173,7 +173,8 @@ final class Circuits {
     }
     for (Circuit circuit : circuits.values()) {
       // A stopped agent interrupts the refreshes, but its data plane still forwards (INV-NET-4).
-      if (!circuit.route.stream().allMatch(present)) {
+      // A starved host drops stale probes, so it may have missed them.
+      if (context.budget.isStarved() || !circuit.route.stream().allMatch(present)) {
         circuit.expiresNanos = context.inMillis(LIFETIME_MILLIS);
       }
     }
