@@ -22,10 +22,12 @@ final class QuorumLoss {
   private Configuration proposed;
   private Configuration replicated;
   private long term;
+  private NodeId leader;
 
   QuorumLoss(NodeId founder) {
     proposed = new Configuration(List.of(founder), 0);
     replicated = proposed;
+    leader = founder;
   }
 
   void engineChanged(long nowNanos, NodeId node, EngineStatus status) {
@@ -33,9 +35,16 @@ final class QuorumLoss {
     stored.put(node, voters);
     if (status.role() == EngineStatus.Role.LEADER && status.term() >= term) {
       term = status.term();
+      leader = node;
       if (!voters.equals(proposed.voters())) {
         proposed = new Configuration(voters, nowNanos);
       }
+    } else if (node.equals(leader)
+        && status.role() == EngineStatus.Role.FOLLOWER
+        && status.term() == term
+        && !configurations().contains(voters)) {
+      // The leader stopped between proposing this configuration and reporting it.
+      proposed = new Configuration(voters, nowNanos);
     }
     List<NodeId> next = proposed.voters();
     if (2 * next.stream().filter(id -> next.equals(stored.get(id))).count() > next.size()) {

@@ -1,5 +1,6 @@
 package io.weft.simulator.fleet.checks;
 
+import io.weft.overlay.agent.HostCore;
 import io.weft.simulator.fleet.checks.FrameWays.Way;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
@@ -51,10 +52,24 @@ final class RotationMonitor {
   }
 
   private int watch(FleetHost from, FleetHost to) {
-    var open = ways.inUse(from, to).flatMap(way -> FrameWatch.open(fleet, ways, way, true));
+    var open =
+        ways.inUse(from, to)
+            .filter(RotationMonitor::isReceiverKnown)
+            .flatMap(way -> FrameWatch.open(fleet, ways, way, true));
     long until = fleet.world().nowNanos() + ROTATING_NANOS;
     open.ifPresent(frames -> watched.add(new Watched(frames, from.life(), to.life(), until)));
     return open.isPresent() ? 1 : 0;
+  }
+
+  /**
+   * Whether the sender's host has heard of the receiver. Until then, frames may arrive only by the
+   * entry of a deleted endpoint that had the same address.
+   */
+  private static boolean isReceiverKnown(Way way) {
+    HostCore core = way.from().core();
+    return core != null
+        && core.lastKnownEndpoints().getOrDefault(way.to().identity(), List.of()).stream()
+            .anyMatch(endpoint -> endpoint.id().equals(way.receiver().endpointId()));
   }
 
   /** A host's kernel has changed. */
