@@ -227,6 +227,7 @@ public final class InvariantMonitor implements HostMonitor {
       frames.stopped(host);
     }
     dials.stopped(host);
+    quorum.stopped(fleet.world().nowNanos(), host.identity());
   }
 
   @Override

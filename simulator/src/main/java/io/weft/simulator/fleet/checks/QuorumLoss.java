@@ -24,6 +24,9 @@ final class QuorumLoss {
   private long term;
   private NodeId leader;
 
+  /** When the leader stopped, after which it cannot have proposed anything in its term. */
+  private long leaderStoppedNanos = Long.MAX_VALUE;
+
   QuorumLoss(NodeId founder) {
     proposed = new Configuration(List.of(founder), 0);
     replicated = proposed;
@@ -36,6 +39,7 @@ final class QuorumLoss {
     if (status.role() == EngineStatus.Role.LEADER && status.term() >= term) {
       term = status.term();
       leader = node;
+      leaderStoppedNanos = Long.MAX_VALUE;
       if (!voters.equals(proposed.voters())) {
         proposed = new Configuration(voters, nowNanos);
       }
@@ -44,11 +48,20 @@ final class QuorumLoss {
         && status.term() == term
         && !configurations().contains(voters)) {
       // The leader stopped between proposing this configuration and reporting it.
-      proposed = new Configuration(voters, nowNanos);
+      proposed = new Configuration(voters, Math.min(nowNanos, leaderStoppedNanos));
+    } else if (status.role() == EngineStatus.Role.STOPPED) {
+      stopped(nowNanos, node);
     }
     List<NodeId> next = proposed.voters();
     if (2 * next.stream().filter(id -> next.equals(stored.get(id))).count() > next.size()) {
       replicated = proposed;
+    }
+  }
+
+  /** Records that a node's Raft engine or process has stopped. */
+  void stopped(long nowNanos, NodeId node) {
+    if (node.equals(leader)) {
+      leaderStoppedNanos = Math.min(leaderStoppedNanos, nowNanos);
     }
   }
 

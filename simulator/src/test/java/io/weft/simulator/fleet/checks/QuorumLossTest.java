@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuorumLossTest {
   private static final long SECOND = 1_000_000_000L;
@@ -20,11 +22,15 @@ class QuorumLossTest {
   }
 
   private void stores(long second, int host, int... voters) {
+    reports(second, host, host == 1 ? Role.LEADER : Role.FOLLOWER, voters);
+  }
+
+  private void reports(long second, int host, Role role, int... voters) {
     loss.engineChanged(
         second * SECOND,
         id(host),
         new EngineStatus(
-            host == 1 ? Role.LEADER : Role.FOLLOWER,
+            role,
             1,
             Optional.of(id(1)),
             IntStream.of(voters).mapToObj(v -> new EngineStatus.Voter(id(v), 0, true)).toList(),
@@ -45,6 +51,17 @@ class QuorumLossTest {
     loss.destroyed(SECOND, Set.of(id(2)));
     stores(17, 1, 1, 2);
     assertThat(loss.isExcused()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, true", "17, false"})
+  void anUnreportedConfigurationDatesFromWhenItsLeaderStopped(long stopped, boolean excused) {
+    stores(0, 1, 1);
+    loss.destroyed(SECOND, Set.of(id(2)));
+    loss.stopped(stopped * SECOND, id(1));
+    reports(60, 1, Role.STOPPED, 1);
+    reports(60, 1, Role.FOLLOWER, 1, 2);
+    assertThat(loss.isExcused()).isEqualTo(excused);
   }
 
   @Test
