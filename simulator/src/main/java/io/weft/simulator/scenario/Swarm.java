@@ -60,7 +60,8 @@ final class Swarm {
   static Scenario of(long seed) {
     Scenario flat =
         withOneLossOnly(SwarmOutages.addTo(Expansion.of(new Swarm(seed).scenario(), seed)));
-    Scenario featured = SwarmWorkers.addTo(SwarmFeatures.addTo(SwarmTopology.addTo(flat)));
+    Scenario featured =
+        SwarmWorkers.addTo(SwarmFeatures.addTo(SwarmTopology.addTo(withAFixedAddress(flat))));
     return SwarmSlowdowns.addTo(SwarmChanges.addTo(featured, flat.durationMillis()));
   }
 
@@ -90,6 +91,35 @@ final class Swarm {
                             ? new Work.RemoveHost(remove.atMillis(), lost.get())
                             : work)
                 .toList());
+  }
+
+  /**
+   * Cancels the last mover's address changes unless a host that stays in the cluster keeps its
+   * address. Partitioned hosts find each other through that one, and nobody dials a removed host.
+   */
+  private static Scenario withAFixedAddress(Scenario scenario) {
+    List<Integer> fixed = new ArrayList<>();
+    scenario.hosts().forEach(host -> fixed.add(host.number()));
+    for (Work work : scenario.workload()) {
+      if (work instanceof Work.RemoveHost remove) {
+        fixed.removeIf(host -> host == remove.host());
+      }
+    }
+    for (FaultSpec fault : scenario.faults()) {
+      if (fault.kind() == FaultKind.CRASH && fault.forMillis() == 0) {
+        fixed.removeAll(fault.hosts());
+      }
+    }
+    List<FaultSpec> kept = new ArrayList<>();
+    for (FaultSpec fault : scenario.faults()) {
+      if (fault.kind() != FaultKind.ADDRESS) {
+        kept.add(fault);
+      } else if (!fixed.equals(fault.hosts())) {
+        fixed.removeAll(fault.hosts());
+        kept.add(fault);
+      }
+    }
+    return scenario.withFaults(kept);
   }
 
   private Scenario scenario() {

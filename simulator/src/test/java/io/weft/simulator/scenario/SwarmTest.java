@@ -1,0 +1,26 @@
+package io.weft.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class SwarmTest {
+  @Test
+  void aHostThatStaysInTheClusterKeepsItsAddress() {
+    assertThat(LongStream.rangeClosed(1, 2_000).mapToObj(Scenarios::random))
+        .filteredOn(s -> s.faults().stream().anyMatch(f -> f.kind() == FaultKind.ADDRESS))
+        .isNotEmpty()
+        .allMatch(s -> s.hosts().stream().anyMatch(host -> staysPut(s, host.number())));
+  }
+
+  private static boolean staysPut(Scenario scenario, int host) {
+    List<FaultSpec> faults =
+        scenario.faults().stream().filter(fault -> fault.hosts().contains(host)).toList();
+    return faults.stream().noneMatch(f -> f.kind() == FaultKind.ADDRESS)
+        && faults.stream().noneMatch(f -> f.kind() == FaultKind.CRASH && f.forMillis() == 0)
+        && scenario.workload().stream()
+            .noneMatch(work -> work instanceof Work.RemoveHost remove && remove.host() == host);
+  }
+}
