@@ -1,15 +1,10 @@
 # shellcheck shell=bash
 # Settings shared by the CI scripts, which source this file from the repository root.
 
-# 0.1.0 to 0.5.0: the baselines of the upgrade tests and of the Java API check.
-export FIRST_RELEASE=c69edcc3 SECOND_RELEASE=dd6f678a THIRD_RELEASE=7e730be5 FOURTH_RELEASE=f5051444
-export RELEASE=1c0ced20
+# 0.6.0: the baseline of the upgrade tests and of the Java API check.
+export RELEASE=97dcd0002
 export WEFT_CACHE=${WEFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/weft}
 export WEFT_RELEASED=$WEFT_CACHE/release-$RELEASE/weft
-export WEFT_FIRST_RELEASE=$WEFT_CACHE/release-$FIRST_RELEASE/weft
-export WEFT_SECOND_RELEASE=$WEFT_CACHE/release-$SECOND_RELEASE/weft
-export WEFT_THIRD_RELEASE=$WEFT_CACHE/release-$THIRD_RELEASE/weft
-export WEFT_FOURTH_RELEASE=$WEFT_CACHE/release-$FOURTH_RELEASE/weft
 export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
 export HOST_SOFTWARE=$WEFT_CACHE/host-software
 export CLUSTER_PROGRAMS=$WEFT_CACHE/cluster-programs

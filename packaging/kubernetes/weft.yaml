@@ -133,7 +133,7 @@ spec:
       tolerations: [{"operator":"Exists"}]
       containers:
         - name: weft
-          image: "weft-kubernetes:0.6.0"
+          image: "weft-kubernetes:0.7.0"
           imagePullPolicy: IfNotPresent
           args:
             - kubernetes

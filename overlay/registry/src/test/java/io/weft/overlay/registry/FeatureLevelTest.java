@@ -51,7 +51,7 @@ class FeatureLevelTest {
   void releasedLevelsAreFrozen() {
     assertThat(Stream.of(Capability.values()).collect(groupingBy(Capability::level, counting())))
         .as("capabilities by level; a new one belongs to level %d", FeatureLevel.SUPPORTED)
-        .containsAllEntriesOf(Map.of(1, 1L, 2, 16L, 3, 15L, 4, 8L, 5, 9L));
+        .containsAllEntriesOf(Map.of(1, 1L, 2, 16L, 3, 15L, 4, 8L, 5, 9L, 6, 9L));
   }
 
   @Test

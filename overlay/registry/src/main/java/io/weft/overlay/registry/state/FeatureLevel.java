@@ -17,7 +17,13 @@ public final class FeatureLevel {
   public static final int BASE = 1;
 
   /** The highest level that this build supports. */
-  public static final int SUPPORTED = 6;
+  public static final int SUPPORTED = 7;
+
+  /**
+   * The level of the last release. An agent links with no peer below it, and serves no registry
+   * below it until the leader has raised that.
+   */
+  public static final int OLDEST = 6;
 
   private FeatureLevel() {}
 
