@@ -12,7 +12,7 @@ import io.weft.chaos.run.Hold;
 import io.weft.chaos.run.RunDirectory;
 import io.weft.chaos.run.RunPlan;
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.VoterView;
 import io.weft.node.api.view.VotersView;
@@ -58,9 +58,7 @@ final class ServiceChaosTest {
     Needs.netns();
     lab = LabCluster.up(NAME, 3, ClusterSpec.PLAIN);
     // A name and addresses that a run in a lab takes for its own.
-    first()
-        .createNetwork(
-            new CreateNetworkRequest("nobody", "172.16.0.0/12", null, null, null, null, null));
+    first().createNetwork(NetworkCreation.overlay("nobody", "172.16.0.0/12", null));
     theirs = first().networks().networks();
   }
 
@@ -134,10 +132,7 @@ final class ServiceChaosTest {
         assertThat(run.isAlive()).as(Files.readString(dir.resolve("log"))).isTrue();
         Pause.millis(100);
       }
-      first()
-          .createNetwork(
-              new CreateNetworkRequest(
-                  "weft-chaos-7-left", "198.19.0.0/24", null, null, null, null, null));
+      first().createNetwork(NetworkCreation.overlay("weft-chaos-7-left", "198.19.0.0/24", null));
       Programs.command("bash", "-c", "kill -KILL -- -" + run.pid()).start().waitFor();
     } finally {
       run.destroyForcibly().waitFor();

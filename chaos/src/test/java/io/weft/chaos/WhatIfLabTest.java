@@ -7,7 +7,7 @@ import io.weft.lab.Lab;
 import io.weft.lab.Partition;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.TopologyView;
+import io.weft.node.api.view.TopologyView;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.lifecycle.AgentProgram;
 import io.weft.simulator.network.NatProfile;

@@ -5,7 +5,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.Gateways;
 import io.weft.overlay.agent.query.ReplicaQueries;
@@ -149,8 +149,8 @@ final class PodNetwork {
     requireUnused(subnet);
     requireUnused(subnet6);
     api.createNetwork(
-        new CreateNetworkRequest(
-            options.network, subnet, subnet6, null, null, options.hostBlock, null, null));
+        NetworkCreation.overlay(options.network, subnet, subnet6)
+            .withBlocks(options.hostBlock, null));
     LOG.info(
         "event=kubernetes-network-created subnet={} detected={}", subnet, options.subnet == null);
   }

@@ -26,7 +26,7 @@ record LabSetup(LabDirectory folder, AgentProgram program) {
   /** Creates a join token on this host's agent. */
   String token(LabState.Host member, int uses) {
     return new ApiClient(Path.of(member.socket()))
-        .createToken(new TokenRequest(TOKEN_TTL_MILLIS, uses))
+        .createToken(new TokenRequest(TOKEN_TTL_MILLIS, uses, null, null))
         .token();
   }
 

@@ -59,7 +59,18 @@ public final class FakeWeft {
           String name = host.getFileName().toString();
           members.add(
               new MemberView(
-                  name, name, "10.99.0.1:7940", "alive", 1, 1, 1, -1, new TreeMap<>(), null));
+                  name,
+                  name,
+                  "10.99.0.1:7940",
+                  "alive",
+                  1,
+                  1,
+                  1,
+                  -1,
+                  new TreeMap<>(),
+                  null,
+                  null,
+                  null));
         }
       }
     } catch (IOException e) {

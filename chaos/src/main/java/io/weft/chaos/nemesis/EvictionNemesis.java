@@ -8,8 +8,8 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.NetworkCreation;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -68,14 +68,14 @@ final class EvictionNemesis implements HostsNemesis {
     String network = "evict" + number;
     cluster
         .client(host)
-        .createNetwork(new CreateNetworkRequest(network, subnet, null, null, null, PREFIX, null));
+        .createNetwork(NetworkCreation.overlay(network, subnet, null).withBlocks(PREFIX, null));
     Namespace place = cluster.newNamespace(host);
     EndpointView stale = cluster.client(host).attach(request(place, network));
     return new Eviction(cluster, victims, host, heir, stale, place);
   }
 
   private static AttachRequest request(Namespace place, String network) {
-    return new AttachRequest(network, place.there().toString(), null, null, null, null);
+    return AttachRequest.withDefaults(network, place.there().toString());
   }
 
   private record Eviction(

@@ -7,8 +7,8 @@ import io.weft.chaos.traffic.Pace;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.simulator.checker.traffic.FlowResult;
 import io.weft.simulator.scenario.FeatureWork;
@@ -117,8 +117,8 @@ final class Clients implements AutoCloseable {
     if (client.networks().networks().stream()
         .noneMatch(network -> network.name().equals(work.name()))) {
       client.createNetwork(
-          new CreateNetworkRequest(
-              work.name(), work.subnet(), null, null, null, null, work.reserve()));
+          NetworkCreation.overlay(work.name(), work.subnet(), null)
+              .withBlocks(null, work.reserve()));
     }
   }
 
@@ -144,9 +144,7 @@ final class Clients implements AutoCloseable {
 
   private EndpointView attach(Place place, Namespace namespace) {
     return client(place.host())
-        .attach(
-            new AttachRequest(
-                place.network(), namespace.there().toString(), null, null, null, null));
+        .attach(AttachRequest.withDefaults(place.network(), namespace.there().toString()));
   }
 
   private void churn(Work.Churn work) {

@@ -3,8 +3,8 @@ package io.weft.chaos.service;
 import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.NetworkList;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.NetworksView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +39,7 @@ public final class Leftovers {
         () -> {
           String socket = sockets.get(tries.getAndIncrement() % sockets.size());
           ApiClient agent = new ApiClient(Path.of(socket));
-          NetworksView read = agent.networks();
+          NetworkList read = agent.networks();
           List<String> left =
               read.networks().stream()
                   .map(NetworkView::name)

@@ -8,7 +8,7 @@ import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -73,8 +73,7 @@ public final class ServiceCluster extends ProtectedHosts {
     ApiClient agent = client(hosts().getFirst());
     String name = sandbox.name("all");
     try {
-      agent.createNetwork(
-          new CreateNetworkRequest(name, sandbox.range(), null, null, null, null, null));
+      agent.createNetwork(NetworkCreation.overlay(name, sandbox.range(), null));
     } catch (ApiException e) {
       throw new ApiException(
           e.kind(), "cannot create the run's networks in its --subnet: " + e.line(), e);

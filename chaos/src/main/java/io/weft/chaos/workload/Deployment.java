@@ -175,22 +175,14 @@ final class Deployment {
     cluster
         .client(first)
         .applyPolicy(
-            new PolicyView(
-                network.name() + "-in",
-                network.name(),
-                labels(SERVER),
-                List.of(new PolicyRuleView(labels(CLIENT), null, ports))));
+            serverPolicy("-in", List.of(new PolicyRuleView(labels(CLIENT), null, ports)), null));
   }
 
   private void denyServerEgress() {
     PolicySpecView spec =
         new PolicySpecView(
             new PolicySpecView.PolicySelector(labels(SERVER), List.of()), null, List.of());
-    cluster
-        .client(first)
-        .applyPolicy(
-            new PolicyView(
-                network.name() + "-out", network.name(), labels(SERVER), List.of(), spec));
+    cluster.client(first).applyPolicy(serverPolicy("-out", List.of(), spec));
   }
 
   private void createService(int port) {
@@ -198,6 +190,9 @@ final class Deployment {
         new BalancerView(
             labels(SERVER),
             List.of(Integer.toString(port), port + "/udp"),
+            null,
+            null,
+            null,
             null,
             null,
             null,
@@ -268,6 +263,7 @@ final class Deployment {
             null,
             null,
             role.equals(CLIENT),
+            null,
             null);
     addresses.put(
         name(host, role),
@@ -322,5 +318,21 @@ final class Deployment {
         });
     network.remove();
     List.of(first, second, third).forEach(host -> run(cluster.network(host), "ip link delete lan"));
+  }
+
+  private PolicyView serverPolicy(
+      String suffix, List<PolicyRuleView> allow, @Nullable PolicySpecView spec) {
+    return new PolicyView(
+        network.name() + suffix,
+        network.name(),
+        labels(SERVER),
+        allow,
+        spec,
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
   }
 }

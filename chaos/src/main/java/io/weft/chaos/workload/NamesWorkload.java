@@ -5,8 +5,8 @@ import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.api.view.NetworkList;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.NetworksView;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.linear.LinearizabilityChecker;
 import io.weft.simulator.checker.linear.NetworkNames;
@@ -129,7 +129,7 @@ final class NamesWorkload implements Workload {
           () -> NetworkCalls.keyed(name, idOf(cluster.client(host).networks(), name)));
     }
 
-    private static @Nullable String idOf(NetworksView read, String name) {
+    private static @Nullable String idOf(NetworkList read, String name) {
       if (read.stale()) {
         throw new ApiException(ErrorKind.NOT_FOUND_OR_FALSE, "the response is marked stale");
       }

@@ -8,9 +8,9 @@ import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.LeasesView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.simulator.checker.linear.NetworkNames;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.OperationType;
@@ -40,10 +40,10 @@ final class NetworkCalls {
   OperationType create(
       Client client, String host, String name, String subnet, @Nullable Integer hostBlock) {
     return create(
-        client, host, new CreateNetworkRequest(name, subnet, null, null, null, hostBlock, null));
+        client, host, NetworkCreation.overlay(name, subnet, null).withBlocks(hostBlock, null));
   }
 
-  OperationType create(Client client, String host, CreateNetworkRequest request) {
+  OperationType create(Client client, String host, NetworkCreation request) {
     String name = request.name();
     return client.write(
         NetworkNames.CREATE,

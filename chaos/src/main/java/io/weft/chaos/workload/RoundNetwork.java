@@ -6,8 +6,8 @@ import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.nemesis.StuckException;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.simulator.history.OperationType;
 import java.util.Collections;
 import java.util.List;
@@ -72,8 +72,8 @@ final class RoundNetwork {
     NetworkCalls calls = new NetworkCalls(cluster);
     int length = hostBlock == null ? 24 : 22; // of small blocks each host takes several
     String subnet = address(0) + "/" + length;
-    CreateNetworkRequest request =
-        new CreateNetworkRequest(name(), subnet, null, null, null, hostBlock, reserved);
+    NetworkCreation request =
+        NetworkCreation.overlay(name(), subnet, null).withBlocks(hostBlock, reserved);
     String first = cluster.hosts().getFirst();
     Retry.until(
         "the network of the round is created",
@@ -100,7 +100,7 @@ final class RoundNetwork {
   EndpointView attach(String host) {
     return cluster
         .client(host)
-        .attach(new AttachRequest(name(), place(host).there().toString(), null, null, null, null));
+        .attach(AttachRequest.withDefaults(name(), place(host).there().toString()));
   }
 
   /** All of this network's endpoints that a host lists. */

@@ -25,7 +25,7 @@ class WatchCheckerTest {
 
   private static RegistryEntryView entry(long index, boolean reset, String id) {
     return new RegistryEntryView(
-        index, "", reset, List.of(new RegistryChangeView("network", id, null, null, null)));
+        index, "", reset, List.of(RegistryChangeView.of("network", id, null)));
   }
 
   private void told(String host, long after, long upTo, RegistryEntryView... entries) {

@@ -6,8 +6,8 @@ import io.weft.lab.Ping;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.TunnelView;
 import java.io.IOException;
@@ -61,9 +61,7 @@ final class NetworkSteps {
   }
 
   String createNetwork() {
-    NetworkView network =
-        client(1)
-            .createNetwork(new CreateNetworkRequest(NETWORK, SUBNET, null, null, null, null, null));
+    NetworkView network = client(1).createNetwork(NetworkCreation.overlay(NETWORK, SUBNET, null));
     mtu = network.mtu();
     driver = client(1).status().driver();
     return "network " + NETWORK + ": " + SUBNET + ", VNI " + network.vni() + ", MTU " + mtu;
@@ -92,6 +90,7 @@ final class NetworkSteps {
                       null,
                       null,
                       /* dns= */ true,
+                      null,
                       null)));
     }
     return endpoints.stream().map(EndpointView::ip).collect(Collectors.joining(", "));

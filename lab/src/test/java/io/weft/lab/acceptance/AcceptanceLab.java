@@ -12,13 +12,13 @@ import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.lifecycle.AgentProgram;
 import io.weft.node.testing.Netns;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Prerequisite;
 import io.weft.testing.Programs;
 import io.weft.vxlan.driver.DataPlane;
@@ -200,8 +200,7 @@ final class AcceptanceLab implements AutoCloseable {
   }
 
   NetworkView createNetwork(int host, String network, String subnet) {
-    return client(host)
-        .createNetwork(new CreateNetworkRequest(network, subnet, null, null, null, null, null));
+    return client(host).createNetwork(NetworkCreation.overlay(network, subnet, null));
   }
 
   /** Attaches in a fresh namespace on that host, once the host knows of the network. */
@@ -218,8 +217,7 @@ final class AcceptanceLab implements AutoCloseable {
     EndpointView view =
         client(host)
             .attach(
-                new AttachRequest(
-                    network, netns.toString(), null, endpoint, new TreeMap<>(labels), null));
+                Requests.attach(network, netns.toString(), null, endpoint, new TreeMap<>(labels)));
     return new Attached(host, view, netns);
   }
 

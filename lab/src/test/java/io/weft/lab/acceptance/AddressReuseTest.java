@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.NetworkCreation;
+import io.weft.node.testing.Requests;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class AddressReuseTest {
   void theLastFreeAddressIsReachableOnEachHostInTurn(AcceptanceLab lab) throws Exception {
     lab.client(1)
         .createNetwork(
-            new CreateNetworkRequest("tight", "10.160.0.0/28", null, null, null, 30, null));
+            NetworkCreation.overlay("tight", "10.160.0.0/28", null).withBlocks(30, null));
     Attached client = client(lab, "tight");
     Attached last = client;
     for (int i = 1; i < 14; i++) {
@@ -48,10 +48,7 @@ class AddressReuseTest {
 
   @Test
   void trafficFollowsAnAddressToAnotherMac(AcceptanceLab lab) throws Exception {
-    lab.client(1)
-        .createNetwork(
-            new CreateNetworkRequest(
-                "remac", "10.161.0.0/16", "fd00:161::/64", null, null, null, null));
+    lab.client(1).createNetwork(NetworkCreation.overlay("remac", "10.161.0.0/16", "fd00:161::/64"));
     Attached client = client(lab, "remac");
     lab.attach(2, "remac", "remac-other");
     String ip = "fd00:161::9:0:0:1";
@@ -59,8 +56,7 @@ class AddressReuseTest {
     for (int round = 0; round < 2; round++) {
       String netns = lab.lab().newEndpointNamespace().toString();
       EndpointView server =
-          lab.client(2)
-              .attach(new AttachRequest("remac", netns, ip, "remac", new TreeMap<>(), null));
+          lab.client(2).attach(Requests.attach("remac", netns, ip, "remac", new TreeMap<>()));
       macs.add(server.mac());
       try (NetworkNamespace inside = NetworkNamespace.open(client.netns())) {
         AcceptanceLab.until(

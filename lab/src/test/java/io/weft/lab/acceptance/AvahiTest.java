@@ -4,8 +4,8 @@ import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +54,7 @@ final class AvahiTest {
     host.sh(SERVICE + " install avahi; ip netns add " + name);
     until("the host knows the network", () -> !host.client().networks().networks().isEmpty());
     EndpointView endpoint =
-        host.client()
-            .attach(new AttachRequest("blue", "/run/netns/" + name, null, name, null, null));
+        host.client().attach(Requests.attach("blue", "/run/netns/" + name, null, name, null));
     host.spawn("avahi", SharedHosts.in(name) + "avahi-daemon");
     until("Avahi starts", () -> host.log("avahi").contains("Server startup complete"));
     return endpoint;

@@ -132,8 +132,8 @@ final class BadInputTest {
 
   @Test
   void aTokenThatIsUsedUpExpiredForgedOrForeignLetsNobodyIn() throws Exception {
-    String once = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
-    TokenView shortLived = lab.client(1).createToken(new TokenRequest(3_000, 1));
+    String once = lab.client(1).createToken(new TokenRequest(600_000, 1, null, null)).token();
+    TokenView shortLived = lab.client(1).createToken(new TokenRequest(3_000, 1, null, null));
     String expired = shortLived.token();
     // A join that could not be kept does not count against the token.
     Path file = Files.writeString(joiner.data().resolveSibling("a-file"), "mine");
@@ -167,7 +167,7 @@ final class BadInputTest {
     AcceptanceLab.until("the token has expired", () -> Instant.now().isAfter(expiry));
     String foreign;
     try {
-      foreign = stranger.client().createToken(new TokenRequest(600_000, 1)).token();
+      foreign = stranger.client().createToken(new TokenRequest(600_000, 1, null, null)).token();
       refusedToken(other, once, REFUSED, "used up");
       refusedToken(other, expired, REFUSED, "expired");
       refusedToken(other, foreign, REFUSED, "CA");

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.internal.DiagnosticsView;
+import io.weft.node.api.view.DiagnosticsView;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.testing.Netns;
 import java.io.PrintWriter;

@@ -6,7 +6,7 @@ import io.weft.lab.LabNetwork;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.lab.acceptance.WeftProcess.Outcome;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.view.AttachRequest;
+import io.weft.node.testing.Requests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,8 +65,7 @@ final class CopiedHostTest {
         3,
         spare
             .client()
-            .attach(
-                new AttachRequest("blue", netns.toString(), null, "moved", new TreeMap<>(), null)),
+            .attach(Requests.attach("blue", netns.toString(), null, "moved", new TreeMap<>())),
         netns);
   }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.testing.Requests;
 import io.weft.overlay.records.RecordLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ final class DensityTest {
         namespaces.add(NetworkNamespace.createPrivate());
         String path =
             "/proc/%d/fd/%d".formatted(ProcessHandle.current().pid(), namespaces.getLast().fd());
-        lab.client(1).attach(new AttachRequest("blue", path, null, "e" + i, helmLabels(i), null));
+        lab.client(1).attach(Requests.attach("blue", path, null, "e" + i, helmLabels(i)));
       }
       Attached last = lab.attach(1, "blue", "last", helmLabels(LIMIT));
       lab.untilAllPing(List.of(remote, first, last));

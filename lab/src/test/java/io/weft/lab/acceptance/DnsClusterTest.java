@@ -7,9 +7,9 @@ import io.weft.lab.Partition;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.testing.Dig;
 import io.weft.node.testing.Netns;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +111,7 @@ final class DnsClusterTest {
       assertBothKeepResolving();
       assertPartitionHidesHostTwo();
       // This denies the pings.
-      lab.client(1).applyPolicy(new PolicyView("closed", "blue", new TreeMap<>(), List.of()));
+      lab.client(1).applyPolicy(Requests.policy("closed", "blue", new TreeMap<>(), List.of()));
       assertBothKeepResolving();
       assertPartitionHidesHostTwo();
       lab.client(1).removePolicy("closed");
@@ -277,6 +277,7 @@ final class DnsClusterTest {
             null,
             List.of(aliases),
             true,
+            null,
             null);
     return new Attached(host, lab.client(host).attach(request), netns);
   }

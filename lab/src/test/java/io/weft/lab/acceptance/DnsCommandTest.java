@@ -3,8 +3,8 @@ package io.weft.lab.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.weft.node.api.internal.DnsRecordsView;
-import io.weft.node.api.internal.DnsRequest;
+import io.weft.node.api.view.DnsRecordsView;
+import io.weft.node.api.view.DnsRequest;
 import io.weft.overlay.registry.machine.RegistryState;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -4,7 +4,7 @@ import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +17,7 @@ final class DockerManyNetworksTest {
       Host two = hosts.host(2);
       // Quarantines the whole range.
       for (int i = 0; i < 20; i++) {
-        one.client()
-            .createNetwork(new CreateNetworkRequest("preview", null, null, null, null, null, null));
+        one.client().createNetwork(NetworkCreation.overlay("preview", null, null));
         one.client().removeNetwork("preview");
       }
       one.sh("seq -f n%g 500 | xargs -n1 docker network create -d weft --ipam-driver weft");

@@ -3,8 +3,8 @@ package io.weft.lab.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.internal.ExplainView;
-import io.weft.node.api.internal.WorkloadFlowsView;
+import io.weft.node.api.view.ExplainView;
+import io.weft.node.api.view.WorkloadFlowsView;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

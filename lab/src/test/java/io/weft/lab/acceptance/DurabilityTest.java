@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.LeaseView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.VotersView;
 import java.util.ArrayList;
@@ -126,14 +126,8 @@ final class DurabilityTest {
                       acknowledged.add(
                           lab.client(client)
                               .createNetwork(
-                                  new CreateNetworkRequest(
-                                      "loop" + i,
-                                      "10.97." + i + ".0/24",
-                                      null,
-                                      null,
-                                      null,
-                                      null,
-                                      null)));
+                                  NetworkCreation.overlay(
+                                      "loop" + i, "10.97." + i + ".0/24", null)));
                     } catch (ApiException e) {
                       refusals.add(String.valueOf(e.getMessage())); // it may or may not be there
                     }

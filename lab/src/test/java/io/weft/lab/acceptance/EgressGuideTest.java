@@ -5,9 +5,9 @@ import static io.weft.lab.acceptance.SharedHosts.in;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.internal.FlowView;
-import io.weft.node.api.internal.FlowsView;
-import io.weft.node.api.internal.WorkloadFlowsView;
+import io.weft.node.api.view.FlowView;
+import io.weft.node.api.view.FlowsView;
+import io.weft.node.api.view.WorkloadFlowsView;
 import io.weft.testing.Programs;
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.lab.acceptance.EgressJobs.Step;
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowsView;
 import io.weft.testing.Programs;
 import java.nio.file.Files;
 import java.time.Duration;

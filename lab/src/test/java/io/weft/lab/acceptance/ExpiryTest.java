@@ -65,7 +65,7 @@ final class ExpiryTest {
       lab.untilState(1, 2, "failed");
       lab.client(1).removeNode(id);
       assertThat(lab.weft(1, "ca", "rotate").out()).contains("is now the only trusted CA");
-      String token = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
+      String token = lab.client(1).createToken(new TokenRequest(600_000, 1, null, null)).token();
 
       Outcome renewed =
           lab.offline(

@@ -5,9 +5,9 @@ import static io.weft.lab.acceptance.SharedHosts.in;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.internal.WorkloadFlowsView;
 import io.weft.node.api.view.PolicyRuleView;
-import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.WorkloadFlowsView;
+import io.weft.node.testing.Requests;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -106,7 +106,7 @@ final class FlowsTest {
         .contains("audit mode would lift it");
     one.client()
         .applyPolicy(
-            new PolicyView(
+            Requests.policy(
                     "open", "shop", new TreeMap<>(), List.of(new PolicyRuleView(null, null, null)))
                 .withAudit(true));
     until("other connections are denied", () -> !strays().contains(true));

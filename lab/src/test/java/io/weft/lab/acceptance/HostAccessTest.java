@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ExposeRequest;
+import io.weft.node.api.view.NetworkCreation;
+import io.weft.node.testing.Requests;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -88,15 +89,11 @@ final class HostAccessTest {
       two.sh("echo 1 >/proc/sys/net/ipv6/conf/all/forwarding");
     }
     forwardingBefore = two.sh(FORWARDING);
-    one.client()
-        .createNetwork(
-            new CreateNetworkRequest("blue", "10.50.0.0/16", "fd50::/64", null, null, null, null));
-    one.client()
-        .createNetwork(
-            new CreateNetworkRequest("red", "10.60.0.0/16", null, null, null, null, null));
+    one.client().createNetwork(NetworkCreation.overlay("blue", "10.50.0.0/16", "fd50::/64"));
+    one.client().createNetwork(NetworkCreation.overlay("red", "10.60.0.0/16", null));
     one.sh("ip netns add db");
     two.sh("ip netns add app; ip netns add other; ip netns add spare");
-    one.client().attach(new AttachRequest("blue", "/run/netns/db", null, "db", null, null));
+    one.client().attach(Requests.attach("blue", "/run/netns/db", null, "db", null));
   }
 
   @AfterAll
@@ -191,9 +188,7 @@ final class HostAccessTest {
   @Order(5)
   void refusalsLeaveNothingBehind() {
     one.sh("weft network create closed --internal; weft network create pool --pool");
-    one.client()
-        .createNetwork(
-            new CreateNetworkRequest("lan", "10.70.0.0/16", null, null, null, null, null));
+    one.client().createNetwork(NetworkCreation.overlay("lan", "10.70.0.0/16", null));
     two.sh("ip address add 10.70.3.1/24 dev eth0; ln -s /proc/1/ns/net /run/netns/host");
 
     assertThatThrownBy(() -> attachWithRoute("closed", "spare")).hasMessageContaining("internal");
@@ -244,7 +239,7 @@ final class HostAccessTest {
     two.sh("weft expose blue --label app=proxy");
     EndpointView own = endpoint(two, "h2-blue");
     assertThat(own.runtime()).isEqualTo("host");
-    assertThat(two.client().expose(new ExposeRequest("blue", null, null, null, null)))
+    assertThat(two.client().expose(new ExposeRequest("blue", null, null, null, null, null)))
         .isEqualTo(own);
     Place db = Place.in(one, "db");
     Place.of(two).awaitPing("10.50.0.1");
@@ -305,11 +300,11 @@ final class HostAccessTest {
     return two.client()
         .attach(
             new AttachRequest(
-                network, "/run/netns/" + netns, null, null, null, null, null, null, true));
+                network, "/run/netns/" + netns, null, null, null, null, null, null, true, null));
   }
 
   private static void expose(String network, Map<String, String> labels) {
-    two.client().expose(new ExposeRequest(network, null, null, new TreeMap<>(labels), null));
+    two.client().expose(new ExposeRequest(network, null, null, new TreeMap<>(labels), null, null));
   }
 
   private static EndpointView endpoint(Host host, String name) {

@@ -4,9 +4,9 @@ import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.HostZonesView;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,8 +48,8 @@ final class HostNamesTest {
     db =
         two.client()
             .attach(
-                new AttachRequest(
-                    "blue", "/run/netns/db", null, "db", new TreeMap<>(Map.of("app", "db")), null))
+                Requests.attach(
+                    "blue", "/run/netns/db", null, "db", new TreeMap<>(Map.of("app", "db"))))
             .ip();
     expose(true);
     assertThat(one.sh("resolvectl domain")).as("%s", zones()).contains("~blue.weft");

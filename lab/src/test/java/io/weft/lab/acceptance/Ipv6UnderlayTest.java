@@ -62,7 +62,7 @@ final class Ipv6UnderlayTest {
 
   /** As with a seed's name that has addresses of both, of which IPv4's comes first. */
   private static void aHostWithBothFamiliesTakesTheClusters(AcceptanceLab lab) throws Exception {
-    String token = lab.client(1).createToken(new TokenRequest(600_000L, 1)).token();
+    String token = lab.client(1).createToken(new TokenRequest(600_000L, 1, null, null)).token();
     String cluster = "lab-" + lab.name();
     try (BareHost dual = new BareHost(lab, 3)) {
       dual.configure("dual", cluster, "10.99.0.3", "");

@@ -188,7 +188,7 @@ final class KernelAgentCases extends KernelAgents {
     lab.client(2)
         .attach(
             new AttachRequest(
-                "blue", asker.toString(), null, "asker", null, null, null, true, null));
+                "blue", asker.toString(), null, "asker", null, null, null, true, null, null));
     AcceptanceLab.until("the agent resolves a remote name", () -> resolvesFirst(asker));
     AcceptanceLab.until(
         "it saves the names", () -> Files.exists(lab.hostFolder(2).resolve("weft.sock.dns")));

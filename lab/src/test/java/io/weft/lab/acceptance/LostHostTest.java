@@ -151,7 +151,7 @@ final class LostHostTest {
   }
 
   private static String token(AcceptanceLab lab) {
-    return lab.client(2).createToken(new TokenRequest(600_000, 1)).token();
+    return lab.client(2).createToken(new TokenRequest(600_000, 1, null, null)).token();
   }
 
   private static void replaceFirstHost(AcceptanceLab lab) throws Exception {

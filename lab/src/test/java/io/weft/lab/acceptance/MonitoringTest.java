@@ -12,10 +12,10 @@ import io.weft.lab.acceptance.WeftProcess.Outcome;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.PolicyRuleView;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.lifecycle.AgentProgram;
 import io.weft.node.testing.Dig;
+import io.weft.node.testing.Requests;
 import io.weft.security.token.JoinToken;
 import io.weft.testing.Browser;
 import io.weft.testing.Programs;
@@ -83,7 +83,7 @@ class MonitoringTest {
     var rule = new PolicyRuleView(new TreeMap<>(Map.of("app", "web")), null, List.of("tcp/5432"));
     lab.client(1)
         .applyPolicy(
-            new PolicyView(
+            Requests.policy(
                 "db-from-web", "shop", new TreeMap<>(Map.of("app", "db")), List.of(rule)));
     // A ping can also time out before the policy is in force.
     until(
@@ -95,7 +95,7 @@ class MonitoringTest {
     lab.client(1)
         .attach(
             new AttachRequest(
-                "batch", worker.toString(), null, "worker", null, null, null, true, null));
+                "batch", worker.toString(), null, "worker", null, null, null, true, null, null));
     until("a name resolves", () -> Dig.query(worker, "worker.batch.weft").contains("10.40."));
     until("Prometheus is ready", prometheus::ready);
     browser.open("http://127.0.0.1:7941/");
@@ -194,7 +194,7 @@ class MonitoringTest {
   @Test
   @Order(5)
   void theSupportBundleHoldsTheProblemAndNoSecret(@TempDir Path directory) throws Exception {
-    String token = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
+    String token = lab.client(1).createToken(new TokenRequest(600_000, 1, null, null)).token();
     lab.attach(1, "shop", "job", Map.of("name", SECRET, "app", token));
     assertThat(lab.weft(1, "event", "deploy", SECRET).code()).isZero();
     Path file = directory.resolve("report.zip");

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.testing.Netns;
+import io.weft.node.testing.Requests;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -41,9 +41,7 @@ final class OrdinaryHostsTest {
   @BeforeAll
   void start() throws Exception {
     lab = AcceptanceLab.up(2);
-    lab.client(1)
-        .createNetwork(
-            new CreateNetworkRequest("blue", "10.50.0.0/16", "fd50::/64", null, null, null, null));
+    lab.client(1).createNetwork(NetworkCreation.overlay("blue", "10.50.0.0/16", "fd50::/64"));
     first = lab.attach(1, "blue", "first");
     second = lab.attach(2, "blue", "second");
     lab.untilAllPing(List.of(first, second));
@@ -145,7 +143,7 @@ final class OrdinaryHostsTest {
       Netns.sh(
           inside,
           "ip link add name parent0 type veth; ip link add name lan0 link parent0 type macvlan");
-      lab.client(1).attach(new AttachRequest("blue", netns.toString(), null, "lan", null, null));
+      lab.client(1).attach(Requests.attach("blue", netns.toString(), null, "lan", null));
       assertThat(Netns.sh(inside, "ip route")).contains("10.50.0.0/16").doesNotContain("224.0.0.0");
     }
   }
@@ -166,9 +164,7 @@ final class OrdinaryHostsTest {
   }
 
   private @Nullable String automaticSubnet(String name) {
-    return lab.client(1)
-        .createNetwork(new CreateNetworkRequest(name, null, null, null, null, null, null))
-        .subnet();
+    return lab.client(1).createNetwork(NetworkCreation.overlay(name, null, null)).subnet();
   }
 
   private void setRouterMtu(int mtu) throws IOException {

@@ -72,7 +72,7 @@ final class ParityHosts implements AutoCloseable {
   void startRelease(String launcher) {
     one.sh(launcher + " init");
     startAgent(one, launcher);
-    String token = one.client().createToken(new TokenRequest(600_000, 1)).token();
+    String token = one.client().createToken(new TokenRequest(600_000, 1, null, null)).token();
     two.sh(launcher + " join 192.0.2.1 --token " + token);
     startAgent(two, launcher);
   }

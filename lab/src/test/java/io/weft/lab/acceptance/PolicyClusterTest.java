@@ -6,17 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.lab.acceptance.WeftProcess.Outcome;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.internal.ExplainView;
-import io.weft.node.api.internal.FlowsView;
-import io.weft.node.api.internal.PolicyVerdictView;
-import io.weft.node.api.internal.SuggestionView;
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.ExplainView;
+import io.weft.node.api.view.FlowsView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicySpecView;
-import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.PolicyVerdictView;
+import io.weft.node.api.view.SuggestionView;
 import io.weft.node.testing.Netns;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Programs;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -201,11 +201,10 @@ final class PolicyClusterTest {
     List<String> floating = List.of("10." + n + ".255.1", "fd00:" + n + "::ffff:1");
     lab.client(1)
         .createNetwork(
-            new CreateNetworkRequest(
-                network, "10." + n + ".0.0/16", "fd00:" + n + "::/64", null, null, null, null));
+            NetworkCreation.overlay(network, "10." + n + ".0.0/16", "fd00:" + n + "::/64"));
     lab.client(1)
         .applyPolicy(
-            new PolicyView(
+            Requests.policy(
                 network,
                 network,
                 new TreeMap<>(),

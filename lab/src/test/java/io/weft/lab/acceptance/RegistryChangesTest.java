@@ -2,8 +2,8 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.LeaseView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryEntryView;
@@ -74,8 +74,7 @@ final class RegistryChangesTest {
   }
 
   private static void create(int host, String name) {
-    lab.client(host)
-        .createNetwork(new CreateNetworkRequest(name, null, null, null, null, null, null));
+    lab.client(host).createNetwork(NetworkCreation.overlay(name, null, null));
   }
 
   @Test

@@ -142,7 +142,7 @@ final class RegistryRecoveryTest {
     String address = lab.client(3).status().address();
     for (int host = 1; host <= 2; host++) {
       Files.move(lab.data(host), lab.hostFolder(host).resolve("old"));
-      String token = lab.client(3).createToken(new TokenRequest(600_000, 1)).token();
+      String token = lab.client(3).createToken(new TokenRequest(600_000, 1, null, null)).token();
       try (var namespace = lab.hostNamespace(3)) {
         Outcome joined =
             WeftProcess.run(

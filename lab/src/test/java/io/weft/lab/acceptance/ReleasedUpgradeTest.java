@@ -13,10 +13,10 @@ import io.weft.lab.acceptance.WeftProcess.Outcome;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.PolicyRuleView;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.lifecycle.AgentProgram;
 import io.weft.node.testing.Netns;
+import io.weft.node.testing.Requests;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.testing.Prerequisite;
 import io.weft.vxlan.desired.LocalPort;
@@ -64,7 +64,7 @@ final class ReleasedUpgradeTest {
     }
     lab.client(1)
         .applyPolicy(
-            new PolicyView(
+            Requests.policy(
                 "db",
                 "blue",
                 new TreeMap<>(Map.of("app", "db")),
@@ -150,7 +150,7 @@ final class ReleasedUpgradeTest {
   void theReleasedBuildCanNeitherJoinNorOpenAnUpgradedDataDirectory() throws Exception {
     try (BareHost joiner = new BareHost(lab, 4)) {
       joiner.configure("bare4", "lab-" + lab.name(), LabNetwork.address(4).getHostAddress(), "");
-      String token = lab.client(1).createToken(new TokenRequest(600_000, 1)).token();
+      String token = lab.client(1).createToken(new TokenRequest(600_000, 1, null, null)).token();
       Outcome join =
           WeftProcess.runCommand(
               joiner.namespace(),

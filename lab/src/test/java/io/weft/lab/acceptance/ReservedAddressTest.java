@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.testing.Requests;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +28,8 @@ final class ReservedAddressTest {
   void reservedAddressReachesItsSingleHolder_INV_IPAM_1(AcceptanceLab lab) throws Exception {
     lab.client(1)
         .createNetwork(
-            new CreateNetworkRequest(
-                "blue", "10.32.0.0/16", null, null, null, null, "10.32.255.0/24"));
+            NetworkCreation.overlay("blue", "10.32.0.0/16", null)
+                .withBlocks(null, "10.32.255.0/24"));
     Attached neighbour = lab.attach(1, "blue", "neighbour");
     assertThat(neighbour.view().ip()).startsWith("10.32.0.");
     List<Long> millis = new ArrayList<>();
@@ -53,7 +53,7 @@ final class ReservedAddressTest {
     }
     System.out.printf("reached %s ms after it was asked for on another host%n", millis);
 
-    String ip = lab.client(1).createService(new ServiceRequest("db", "blue", null)).ip();
+    String ip = lab.client(1).createService(new ServiceRequest("db", "blue", null, null)).ip();
     String netns = lab.lab().newEndpointNamespace().toString();
     var attached = lab.weft(3, "attach", "blue", "--netns", netns, "--service", "db");
     assertThat(attached.out()).as(attached.err()).contains(ip);
@@ -64,7 +64,7 @@ final class ReservedAddressTest {
     Path netns = lab.lab().newEndpointNamespace();
     EndpointView view =
         lab.client(host)
-            .attach(new AttachRequest("blue", netns.toString(), WEB, "web", new TreeMap<>(), null));
+            .attach(Requests.attach("blue", netns.toString(), WEB, "web", new TreeMap<>()));
     return new Attached(host, view, netns);
   }
 }

@@ -174,7 +174,7 @@ final class RevokeTest {
   @Test
   @Order(5)
   void withANewTokenItComesBackAsANewHost() throws Exception {
-    String token = lab.client(voter).createToken(new TokenRequest(600_000, 1)).token();
+    String token = lab.client(voter).createToken(new TokenRequest(600_000, 1, null, null)).token();
     Path data = lab.hostFolder(out).resolve("data2");
     try (NetworkNamespace namespace = lab.hostNamespace(out)) {
       Outcome joined =

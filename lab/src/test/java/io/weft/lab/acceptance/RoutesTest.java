@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.AdvertiseRequest;
-import io.weft.node.api.internal.RoutesView;
-import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.AdvertiseRequest;
 import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.RoutesView;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -258,7 +258,7 @@ final class RoutesTest {
     host.sh("ip netns add " + network);
     SharedHosts.serveClientAddress(host, in(network));
     return host.client()
-        .attach(new AttachRequest(network, "/run/netns/" + network, null, null, null, null));
+        .attach(Requests.attach(network, "/run/netns/" + network, null, null, null));
   }
 
   private static void awaitGateway(int host) throws Exception {

@@ -110,7 +110,7 @@ class ScopedWorkerTest {
   /** The relay is an admin, so the command would commit if it counted as the relay's. */
   private static void refuseThroughARelay(Host leader, Host relay, Host worker) throws Exception {
     leader.client().promoteNode("h2");
-    relay.client().createToken(new TokenRequest(60_000, 1));
+    relay.client().createToken(new TokenRequest(60_000, 1, null, null));
     String id = worker.client().status().node();
     leader.sh("ip route add blackhole 192.0.2.3");
     worker.sh("ip route add blackhole 192.0.2.1");

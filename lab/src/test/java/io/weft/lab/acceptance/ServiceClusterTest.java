@@ -10,13 +10,13 @@ import static io.weft.lab.acceptance.ServiceRig.untilRound;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.weft.node.api.internal.ServiceUpdate;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.PolicyRuleView;
-import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.ServiceUpdate;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.testing.Dig;
+import io.weft.node.testing.Requests;
 import io.weft.testing.Programs;
 import io.weft.vxlan.desired.DeviceNames;
 import java.io.IOException;
@@ -191,7 +191,7 @@ final class ServiceClusterTest {
       assertThat(ask(revoked)).startsWith("b");
       lab.client(1)
           .applyPolicy(
-              new PolicyView(
+              Requests.policy(
                   ServiceRig.NETWORK,
                   ServiceRig.NETWORK,
                   new TreeMap<>(),

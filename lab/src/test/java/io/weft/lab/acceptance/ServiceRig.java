@@ -9,10 +9,10 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.BackendView;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.PolicyRuleView;
-import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.ServiceView;
+import io.weft.node.testing.Requests;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -45,10 +45,7 @@ public final class ServiceRig implements AutoCloseable {
 
   ServiceRig(AcceptanceLab lab) throws Exception {
     this.lab = lab;
-    lab.client(1)
-        .createNetwork(
-            new CreateNetworkRequest(
-                NETWORK, "10.171.0.0/16", "fd00:171::/64", null, null, null, null));
+    lab.client(1).createNetwork(NetworkCreation.overlay(NETWORK, "10.171.0.0/16", "fd00:171::/64"));
     Path netns = lab.lab().newEndpointNamespace();
     client =
         new Attached(
@@ -64,6 +61,7 @@ public final class ServiceRig implements AutoCloseable {
                         null,
                         null,
                         true,
+                        null,
                         null)),
             netns);
     for (int host = 1; host <= lab.hosts(); host++) {
@@ -213,7 +211,7 @@ public final class ServiceRig implements AutoCloseable {
   void applyPolicy(PolicyRuleView rule) {
     lab.client(1)
         .applyPolicy(
-            new PolicyView(NETWORK, NETWORK, new TreeMap<>(Map.of("app", "web")), List.of(rule)));
+            Requests.policy(NETWORK, NETWORK, new TreeMap<>(Map.of("app", "web")), List.of(rule)));
   }
 
   /** Removes the network's services, policy and connections. */

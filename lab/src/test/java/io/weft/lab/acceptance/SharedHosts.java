@@ -3,7 +3,7 @@ package io.weft.lab.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import java.io.IOException;
 import java.util.Objects;
 import org.assertj.core.api.AbstractStringAssert;
@@ -57,8 +57,7 @@ final class SharedHosts implements BeforeAllCallback, ParameterResolver {
   }
 
   static void createNetwork(Host host, String name, String subnet, @Nullable String subnet6) {
-    host.client()
-        .createNetwork(new CreateNetworkRequest(name, subnet, subnet6, null, null, null, null));
+    host.client().createNetwork(NetworkCreation.overlay(name, subnet, subnet6));
   }
 
   /** A command prefix for a named namespace. */

@@ -4,7 +4,7 @@ import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -21,10 +21,7 @@ final class SharedNamespaceTest {
   @Test
   void everyAddressIsReachableAndADetachRemovesItsRules(AcceptanceLab lab) throws Exception {
     until("sources are checked", () -> lab.client(2).status().featureLevel() >= 2);
-    lab.client(1)
-        .createNetwork(
-            new CreateNetworkRequest(
-                NETWORK, "10.187.0.0/16", "fd00:187::/64", null, null, null, null));
+    lab.client(1).createNetwork(NetworkCreation.overlay(NETWORK, "10.187.0.0/16", "fd00:187::/64"));
     Path client = lab.attach(1, NETWORK, "twice-client").netns();
     var first = lab.attach(2, NETWORK, "twice-first");
     var second =
@@ -35,6 +32,7 @@ final class SharedNamespaceTest {
                     first.netns().toString(),
                     null,
                     "twice-second",
+                    null,
                     null,
                     null,
                     null,

@@ -4,9 +4,9 @@ import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.VerifyCheckView;
-import io.weft.node.api.internal.VerifyRequest;
-import io.weft.node.api.internal.VerifyView;
+import io.weft.node.api.view.VerifyCheckView;
+import io.weft.node.api.view.VerifyRequest;
+import io.weft.node.api.view.VerifyView;
 import io.weft.node.cli.WeftMain;
 import java.io.PrintWriter;
 import java.io.StringWriter;

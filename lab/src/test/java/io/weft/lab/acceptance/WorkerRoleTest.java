@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.LeaveRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.TokenRequest;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -24,9 +24,7 @@ class WorkerRoleTest {
       admin.startAgent();
       String token = admin.sh("weft token create --role worker --network blue");
       for (String name : List.of("aside", "blue")) {
-        admin
-            .client()
-            .createNetwork(new CreateNetworkRequest(name, null, null, null, null, null, null));
+        admin.client().createNetwork(NetworkCreation.overlay(name, null, null));
       }
       worker.startDocker();
       worker.sh("weft join 192.0.2.1:7940 --token " + token);
@@ -58,7 +56,7 @@ class WorkerRoleTest {
       worker.sh("weft explain app " + db);
 
       admin.client().promoteNode("h2");
-      worker.client().createToken(new TokenRequest(60_000, 1));
+      worker.client().createToken(new TokenRequest(60_000, 1, null, null));
       assertThat(admin.sh("weft node demote h2 --network blue")).contains("rotated the CA");
       assertThat(admin.client().tokens().tokens()).isEmpty();
       assertThat(admin.sh("weft node ls -f role=worker"))

@@ -128,7 +128,7 @@ final class WorkloadUpgradeTest {
     // A released agent refuses writes until it has committed the genesis entry.
     AcceptanceLab.until(
         "the registry exists", () -> relay.client().status().state().equals("alive"));
-    String token = relay.client().createToken(new TokenRequest(600_000, 2)).token();
+    String token = relay.client().createToken(new TokenRequest(600_000, 2, null, null)).token();
     relay.sh(released + " network create blue");
     for (Host host : List.of(client, server)) {
       host.sh(released + " join 192.0.2.3 --token " + token);

@@ -1,7 +1,7 @@
 package io.weft.node.agent;
 
 import io.weft.node.admin.AdminContent;
-import io.weft.node.api.internal.PolicyStatusView;
+import io.weft.node.api.view.PolicyStatusView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dashboard.Dashboard;
 import io.weft.node.dashboard.DashboardState;

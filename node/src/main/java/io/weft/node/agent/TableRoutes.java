@@ -2,8 +2,8 @@ package io.weft.node.agent;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.Wire.EndpointView;
-import io.weft.node.api.internal.Wire.EndpointsView;
+import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.EndpointsView;
 import io.weft.node.http.Router;
 import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.members.MemberResource;

@@ -3,7 +3,6 @@ package io.weft.node.commands;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.RecoveryRequest;
 import io.weft.node.api.view.RecoveryStatusView;
 import io.weft.node.api.view.RecoveryView;
@@ -62,8 +61,7 @@ record RecoveryClient(ApiClient client) {
   }
 
   private boolean hasQuorum() {
-    QuorumView quorum = client.status().quorum();
-    return quorum != null && quorum.available();
+    return client.status().quorum().available();
   }
 
   private int finished() {

@@ -1,8 +1,8 @@
 package io.weft.node.dashboard;
 
-import io.weft.node.api.internal.DnsRecordView;
-import io.weft.node.api.internal.FlowView;
-import io.weft.node.api.internal.Wire.ServiceView;
+import io.weft.node.api.view.DnsRecordView;
+import io.weft.node.api.view.FlowView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.overlay.health.AddressUse;

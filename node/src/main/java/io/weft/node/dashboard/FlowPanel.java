@@ -1,9 +1,9 @@
 package io.weft.node.dashboard;
 
 import io.weft.node.api.ApiException;
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadFlowsView;
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.node.report.Redaction;
 import io.weft.node.resource.flows.FlowResource;
 import java.util.ArrayList;

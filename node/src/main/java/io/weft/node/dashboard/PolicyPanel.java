@@ -1,8 +1,8 @@
 package io.weft.node.dashboard;
 
 import io.weft.node.api.ApiException;
-import io.weft.node.api.internal.FlowView;
-import io.weft.node.api.internal.PolicyStatusView;
+import io.weft.node.api.view.FlowView;
+import io.weft.node.api.view.PolicyStatusView;
 import io.weft.node.dashboard.DashboardState.PolicyRow;
 import io.weft.node.resource.flows.FlowResource;
 import io.weft.node.resource.policies.PolicyResource;

@@ -4,7 +4,6 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
@@ -71,20 +70,12 @@ public record AgentProbe(
 
   private static List<Check> checksOf(StatusView status) {
     TunnelCountsView tunnels = status.tunnels();
-    if (tunnels == null) {
-      return List.of(
-          Check.warn(
-              AGENT,
-              "runs an older version that does not report its health",
-              "restart it to complete the upgrade"));
-    }
     List<Check> checks = new ArrayList<>();
     checks.add(Check.ok(AGENT, "running as " + status.name()));
     if (tunnels.up() == tunnels.total()) {
       checks.add(Check.ok("tunnels", tunnels.up() + " of " + tunnels.total() + " up"));
     }
-    QuorumView quorum = status.quorum();
-    if (quorum != null && quorum.available()) {
+    if (status.quorum().available()) {
       checks.add(Check.ok("quorum", "available"));
     }
     for (WarningView warning : status.warnings()) {

@@ -72,7 +72,7 @@ final class EventStream {
       write(
           fields(
               new EventView(
-                  0, Instant.now().toString(), "stream-reset", "events", from.resetCause())));
+                  0, Instant.now().toString(), "stream-reset", "events", from.resetCause(), null)));
     }
     EventSource.Subscription subscription = events.follow(from.index(), this::event);
     var heartbeat =

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.view.ErrorView;
+import io.weft.node.api.view.SchemaName;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -13,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the OpenAPI 3.1 document from the operations and the records they exchange. */
 final class OpenApi {
@@ -49,7 +51,8 @@ final class OpenApi {
       Param param = parameter.getAnnotation(Param.class);
       boolean required = RequestBinder.required(parameter);
       if (param == null) {
-        content(node.putObject("requestBody").put("required", required), parameter.getType());
+        content(
+            node.putObject("requestBody").put("required", required), schema(parameter.getType()));
       } else {
         parameter(node, param.name(), param.description(), parameter.getType())
             .put("in", operation.inPath(param) ? "path" : "query")
@@ -58,9 +61,12 @@ final class OpenApi {
     }
     ObjectNode responses = node.putObject("responses");
     ObjectNode success =
-        content(responses.putObject("200").put("description", "Success"), operation.responseType());
+        content(
+            responses.putObject("200").put("description", "Success"),
+            schema(operation.responseType(), operation.method().getAnnotation(SchemaName.class)));
     content(
-        responses.putObject("default").put("description", "The request failed"), ErrorView.class);
+        responses.putObject("default").put("description", "The request failed"),
+        schema(ErrorView.class));
     if (route.streamsEvents()) {
       parameter(node, "follow", "Stream events as they occur.", boolean.class).put("in", "query");
       success.putObject("text/event-stream").set("schema", schema(String.class));
@@ -77,13 +83,17 @@ final class OpenApi {
         .set("schema", schema(type));
   }
 
-  private ObjectNode content(ObjectNode message, Type type) {
+  private static ObjectNode content(ObjectNode message, ObjectNode schema) {
     ObjectNode content = message.putObject("content");
-    content.putObject("application/json").set("schema", schema(type));
+    content.putObject("application/json").set("schema", schema);
     return content;
   }
 
   private ObjectNode schema(Type type) {
+    return schema(type, null);
+  }
+
+  private ObjectNode schema(Type type, @Nullable SchemaName name) {
     return switch (type) {
       case Class<?> c when c == String.class -> typed("string");
       case Class<?> c when c == int.class || c == Integer.class ->
@@ -94,23 +104,26 @@ final class OpenApi {
       case Class<?> c when c == boolean.class || c == Boolean.class -> typed("boolean");
       case Class<?> c when c == JsonNode.class -> typed("object");
       case Class<?> c when c.isEnum() -> typed("string");
-      case Class<?> c when c.isRecord() -> reference(c);
+      case Class<?> c when c.isRecord() ->
+          reference(c, name == null ? c.getSimpleName() : name.value());
       case ParameterizedType p when Map.class.isAssignableFrom((Class<?>) p.getRawType()) ->
           typed("object").set("additionalProperties", schema(p.getActualTypeArguments()[1]));
       case ParameterizedType p when Collection.class.isAssignableFrom((Class<?>) p.getRawType()) ->
-          typed("array").set("items", schema(p.getActualTypeArguments()[0]));
+          typed("array").set("items", schema(p.getActualTypeArguments()[0], name));
       default -> throw new IllegalArgumentException("no schema for " + type);
     };
   }
 
-  private ObjectNode reference(Class<?> type) {
-    String name = type.getSimpleName();
+  private ObjectNode reference(Class<?> type, String name) {
     Class<?> known = named.putIfAbsent(name, type);
     if (known == null) {
       ObjectNode record = schemas.putObject(name).put("type", "object");
       ObjectNode properties = record.putObject("properties");
       for (RecordComponent component : type.getRecordComponents()) {
-        ObjectNode schema = schema(component.getGenericType());
+        ObjectNode schema =
+            schema(
+                component.getGenericType(),
+                component.getAccessor().getAnnotation(SchemaName.class));
         boolean nullable = RequestBinder.nullable(component.getAnnotatedType());
         JsonProperty renamed = component.getAccessor().getAnnotation(JsonProperty.class);
         String key =

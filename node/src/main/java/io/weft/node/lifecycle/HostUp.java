@@ -4,9 +4,9 @@ import io.weft.node.admin.AdminServer;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.LeaseRequest;
 import io.weft.node.api.view.MemberView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TokenRequest;
@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class HostUp {
   private static final String DEFAULT_NETWORK = "weft";
   private static final String DEFAULT_PORT = ":7940";
-  private static final TokenRequest TOKEN = new TokenRequest(Duration.ofHours(1).toMillis(), 100);
+  private static final TokenRequest TOKEN =
+      new TokenRequest(Duration.ofHours(1).toMillis(), 100, null, null);
   private static final TokenRequest WORKER_TOKEN =
       new TokenRequest(TOKEN.ttlMillis(), TOKEN.uses(), "worker", null);
   private static final Duration MIN_TOKEN_LIFE = Duration.ofMinutes(15);
@@ -316,7 +317,7 @@ public final class HostUp {
   private boolean ensureNetwork(String name, @Nullable String subnet) {
     Optional<NetworkView> existing = findNetwork(name);
     if (existing.isEmpty()) {
-      agent.createNetwork(new CreateNetworkRequest(name, subnet, null, null, null, null, null));
+      agent.createNetwork(NetworkCreation.overlay(name, subnet, null));
     } else if (subnet != null && !subnet.equals(existing.get().subnet())) {
       throw new ApiException(
           ErrorKind.REFUSED,

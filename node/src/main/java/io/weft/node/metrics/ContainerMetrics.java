@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.weft.node.api.internal.ContainerStatsView;
+import io.weft.node.api.view.ContainerStatsView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.internal.ContainerStatsView;
+import io.weft.node.api.view.ContainerStatsView;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import java.io.BufferedReader;

@@ -5,8 +5,7 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.api.WeftVersion;
-import io.weft.node.api.internal.DiagnosticsView;
-import io.weft.node.api.internal.Wire.PoliciesView;
+import io.weft.node.api.view.DiagnosticsView;
 import io.weft.node.config.Settings;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.doctor.AgentProbe;
@@ -138,8 +137,7 @@ public final class SupportBundle {
     attempt(
         "label values",
         () ->
-            AgentProbe.promptly(
-                    () -> agent.client().get("/v1/policies?local=true", PoliciesView.class))
+            AgentProbe.promptly(() -> agent.client().local().policies())
                 .policies()
                 .forEach(policy -> selected.addAll(labelKeys(PolicyViews.policy(policy)))));
     ROUTES.forEach(route -> addRoute(agent.client(), route, selected::contains));

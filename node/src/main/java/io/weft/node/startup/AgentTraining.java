@@ -78,7 +78,7 @@ public final class AgentTraining {
       ApiClient client = new ApiClient(settings.config().socket());
       var _ = client.status();
       var _ = client.members();
-      String token = client.createToken(new TokenRequest(TOKEN_TTL_MILLIS, 1)).token();
+      String token = client.createToken(new TokenRequest(TOKEN_TTL_MILLIS, 1, null, null)).token();
       CliTraining.run("join", ADDRESS, "--token", token, "--config", joiner.toString());
     }
   }

@@ -2,13 +2,13 @@ package io.weft.node.admin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.api.WeftVersion;
-import io.weft.node.api.internal.DnsRecordView;
-import io.weft.node.api.internal.FlowView;
-import io.weft.node.api.internal.SplitGroupView;
-import io.weft.node.api.internal.Wire.BalancerView;
-import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.BalancerView;
+import io.weft.node.api.view.DnsRecordView;
+import io.weft.node.api.view.FlowView;
 import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.SplitGroupView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.TunnelView;
@@ -64,7 +64,7 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             "health",
             "warn",
             "quorum",
-            new QuorumView(true, 5, 5, null),
+            new QuorumView(true, 5, 5, null, 2, List.of()),
             "tunnels",
             new TunnelCountsView(hosts - 1, alive - 4, 3, 0, CUT_OFF),
             "warnings",

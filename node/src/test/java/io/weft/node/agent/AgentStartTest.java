@@ -10,9 +10,8 @@ import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.LeaseRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.WarningView;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.config.Seeds;
@@ -21,6 +20,7 @@ import io.weft.node.config.Underlay;
 import io.weft.node.control.Inbox;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.testing.FakeDataPlane;
+import io.weft.node.testing.Requests;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.config.EffectiveConfig;
 import io.weft.overlay.config.WeftConfig;
@@ -178,8 +178,7 @@ class AgentStartTest {
     ApiClient client = new ApiClient(directory.resolve("weft.sock"));
     try (AgentProcess _ = started()) {
       until("the cluster is founded", () -> client.status().state().equals("alive"));
-      client.createNetwork(
-          new CreateNetworkRequest("blue", "10.42.0.0/16", null, null, null, null, null));
+      client.createNetwork(NetworkCreation.overlay("blue", "10.42.0.0/16", null));
       assertThat(client.createLease(new LeaseRequest("blue")).leases())
           .hasSize(1)
           .isEqualTo(client.createLease(new LeaseRequest("blue")).leases());
@@ -195,8 +194,7 @@ class AgentStartTest {
     assertThatThrownBy(() -> started(mistyped)).hasMessageContaining("correct 'advertise'");
     try (AgentProcess _ = started()) {
       client.attach(
-          new AttachRequest(
-              "blue", "/proc/self/fd/" + namespace(container).fd(), null, "a", null, null));
+          Requests.attach("blue", "/proc/self/fd/" + namespace(container).fd(), null, "a", null));
       until(
           "the address is reported missing",
           () -> client.status().warnings().stream().anyMatch(w -> w.code().equals("address-lost")));
@@ -388,11 +386,10 @@ class AgentStartTest {
       assertThat(process.purgeWanted()).isFalse();
       ApiClient client = new ApiClient(directory.resolve("weft.sock"));
       until("the cluster is founded", () -> client.status().state().equals("alive"));
-      client.createNetwork(
-          new CreateNetworkRequest("blue", "10.42.0.0/16", null, null, null, null, null));
+      client.createNetwork(NetworkCreation.overlay("blue", "10.42.0.0/16", null));
       String netns = "/proc/self/fd/" + namespace(container).fd();
       for (String name : List.of("a", "b")) {
-        client.attach(new AttachRequest("blue", netns, null, name, null, null));
+        client.attach(Requests.attach("blue", netns, null, name, null));
       }
       try (LinuxKernel inside = LinuxKernel.open(namespace(container))) {
         assertThat(inside.links().stream().map(link -> link.name()))

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.AttachRequest;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.MemberView;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.testing.ListedAgent;
+import io.weft.node.testing.Requests;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -81,13 +81,14 @@ final class ApiServerTest {
   void networksAndEndpointsAreMadeAndRemoved() {
     NetworkView blue =
         client.createNetwork(
-            new CreateNetworkRequest("blue", null, "fd00::/64", 9, 1300, null, null));
+            new NetworkCreation(
+                "blue", null, "fd00::/64", 9, 1300, null, null, null, null, null, null));
     assertThat(blue.subnet6()).isEqualTo("fd00::/64");
     assertThat(blue.mtu()).isEqualTo(1300);
     TreeMap<String, String> labels = new TreeMap<>();
     labels.put("app", "web");
     EndpointView web =
-        client.attach(new AttachRequest("blue", "/proc/1/ns/net", null, "a b/c", labels, null));
+        client.attach(Requests.attach("blue", "/proc/1/ns/net", null, "a b/c", labels));
     assertThat(web.labels()).isEqualTo(labels);
     assertThat(client.endpoints().endpoints()).containsExactly(web);
     assertThat(client.detach("a b/c")).isEqualTo(web);
@@ -97,7 +98,7 @@ final class ApiServerTest {
 
   @Test
   void tokensAndLeavesReachTheService() {
-    assertThat(client.createToken(new TokenRequest(5000, 3)).uses()).isEqualTo(3);
+    assertThat(client.createToken(new TokenRequest(5000, 3, null, null)).uses()).isEqualTo(3);
     assertThat(client.leave(new LeaveRequest(true)).purged()).isTrue();
     assertThat(agent.hasLeft()).isTrue();
   }
@@ -132,10 +133,7 @@ final class ApiServerTest {
 
   @Test
   void aRefusalKeepsItsKindAndItsLine() {
-    assertThatThrownBy(
-            () ->
-                client.createNetwork(
-                    new CreateNetworkRequest("full", null, null, null, null, null, null)))
+    assertThatThrownBy(() -> client.createNetwork(NetworkCreation.overlay("full", null, null)))
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.REFUSED))
         .hasMessageContaining("no quorum");
@@ -146,10 +144,7 @@ final class ApiServerTest {
 
   @Test
   void aDefectOfTheServiceIsAnsweredAndTheServerGoesOn() {
-    assertThatThrownBy(
-            () ->
-                client.createNetwork(
-                    new CreateNetworkRequest("broken", null, null, null, null, null, null)))
+    assertThatThrownBy(() -> client.createNetwork(NetworkCreation.overlay("broken", null, null)))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("internal error");
     assertThat(client.status()).isEqualTo(agent.status());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.weft.node.api.internal.ContainerStatsView;
+import io.weft.node.api.view.ContainerStatsView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.internal.ContainerStatsView;
+import io.weft.node.api.view.ContainerStatsView;
 import io.weft.node.testing.Netns;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;

@@ -1,6 +1,6 @@
 package io.weft.chaos.sim.snapshot;
 
-import io.weft.node.api.internal.TopologyHostView;
+import io.weft.node.api.view.TopologyHostView;
 import io.weft.overlay.agent.routing.Routing;
 import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.scenario.Scenarios;

@@ -1,6 +1,6 @@
 package io.weft.chaos.sim.snapshot;
 
-import io.weft.node.api.internal.TopologyHostView;
+import io.weft.node.api.view.TopologyHostView;
 import io.weft.simulator.scenario.LinkSpec;
 import io.weft.simulator.scenario.NetworkSpec;
 import io.weft.simulator.whatif.Summaries;

@@ -1,7 +1,7 @@
 package io.weft.chaos.sim.snapshot;
 
 import io.weft.gossip.PeerAddress;
-import io.weft.node.api.internal.TopologyHostView;
+import io.weft.node.api.view.TopologyHostView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.simulator.network.NatProfile;
 import io.weft.simulator.scenario.Effect;

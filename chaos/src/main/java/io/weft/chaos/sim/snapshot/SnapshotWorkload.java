@@ -1,12 +1,12 @@
 package io.weft.chaos.sim.snapshot;
 
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.TopologyHostView;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.TopologyHostView;
 import io.weft.overlay.registry.networks.TemporaryNetwork;
 import io.weft.simulator.scenario.Work;
 import io.weft.simulator.whatif.Summaries;

@@ -3,11 +3,11 @@ package io.weft.chaos.sim.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.weft.node.api.internal.TopologyHostView;
-import io.weft.node.api.internal.TopologyView;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.TopologyHostView;
+import io.weft.node.api.view.TopologyView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VoterView;
@@ -101,7 +101,21 @@ final class ClusterSnapshotTest {
                     false,
                     0),
                 tunnels,
-                List.of(new NetworkView("shop_default", "n", 1, null, "fd00::/64", 1400, 24, null)),
+                List.of(
+                    new NetworkView(
+                        "shop_default",
+                        "n",
+                        1,
+                        null,
+                        "fd00::/64",
+                        1400,
+                        24,
+                        null,
+                        "overlay",
+                        false,
+                        "hidden",
+                        null,
+                        null)),
                 List.of(),
                 services,
                 rtt));
@@ -173,9 +187,10 @@ final class ClusterSnapshotTest {
                     new BackendView(
                         "e", "e", "fd00::1", host(state, null, null), state, 1, true, null))
             .toList();
-    services.add(new ServiceView("web", "shop_default", "fd00::2", null, null, null, backends));
-    services.add(new ServiceView("vip", "shop_default", "fd00::3", "id3"));
-    services.add(new ServiceView("idle", "shop_default", "fd00::4", null));
+    services.add(
+        new ServiceView("web", "shop_default", "fd00::2", null, null, null, backends, null));
+    services.add(new ServiceView("vip", "shop_default", "fd00::3", "id3", null, null, null, null));
+    services.add(new ServiceView("idle", "shop_default", "fd00::4", null, null, null, null, null));
     assertThat(snapshot().scenario().workload())
         .filteredOn(Work.Attach.class::isInstance)
         .extracting(step -> ((Work.Attach) step).hosts())

@@ -4,7 +4,6 @@ import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.CaRotationView;
-import io.weft.node.api.view.CreateNetworkRequest;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ErrorView;
@@ -22,8 +21,9 @@ import io.weft.node.api.view.LeasesView;
 import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
 import io.weft.node.api.view.MembersView;
+import io.weft.node.api.view.NetworkCreation;
+import io.weft.node.api.view.NetworkList;
 import io.weft.node.api.view.NetworkView;
-import io.weft.node.api.view.NetworksView;
 import io.weft.node.api.view.PeersView;
 import io.weft.node.api.view.PoliciesView;
 import io.weft.node.api.view.PolicyView;
@@ -51,7 +51,6 @@ import io.weft.node.api.view.VoterPolicyView;
 import io.weft.node.api.view.VotersRequest;
 import io.weft.node.api.view.VotersView;
 import io.weft.node.api.view.WorkerLimits;
-import io.weft.security.PublicApi;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.ClosedByInterruptException;
@@ -64,7 +63,6 @@ import org.jspecify.annotations.Nullable;
  * A client of the agent's API. Each call opens its own connection. Failures throw {@link
  * ApiException}, of kind UNREACHABLE if no agent responds.
  */
-@PublicApi
 public final class ApiClient {
   /** The response timeout; longer than any of the agent's own timeouts. */
   public static final int ANSWER_TIMEOUT_MILLIS = 90_000;
@@ -143,8 +141,8 @@ public final class ApiClient {
   }
 
   /** Lists the networks. */
-  public NetworksView networks() {
-    return read("/v1/networks", NetworksView.class);
+  public NetworkList networks() {
+    return read("/v1/networks", NetworkList.class);
   }
 
   /** Lists the endpoints. */
@@ -184,7 +182,7 @@ public final class ApiClient {
   }
 
   /** Creates a network. */
-  public NetworkView createNetwork(CreateNetworkRequest request) {
+  public NetworkView createNetwork(NetworkCreation request) {
     return call("POST", "/v1/networks", request, NetworkView.class);
   }
 

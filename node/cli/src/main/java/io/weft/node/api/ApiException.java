@@ -1,11 +1,9 @@
 package io.weft.node.api;
 
-import io.weft.security.PublicApi;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /** A failed request, with a one-line message for the user. */
-@PublicApi
 public final class ApiException extends RuntimeException {
   @Serial private static final long serialVersionUID = 1;
 

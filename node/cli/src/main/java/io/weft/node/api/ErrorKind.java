@@ -1,9 +1,6 @@
 package io.weft.node.api;
 
-import io.weft.security.PublicApi;
-
 /** A category of failure, with its exit code and HTTP status. */
-@PublicApi
 public enum ErrorKind {
   /** The object does not exist, or the condition is false. */
   NOT_FOUND_OR_FALSE(1, 404),

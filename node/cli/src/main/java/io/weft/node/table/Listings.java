@@ -1,6 +1,6 @@
 package io.weft.node.table;
 
-import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.MembersView;
 import io.weft.node.api.view.TunnelView;

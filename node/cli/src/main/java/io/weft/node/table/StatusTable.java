@@ -8,11 +8,9 @@ import io.weft.node.api.view.WarningView;
 import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/** The text of {@code weft status}. An older agent reports none of the health values. */
+/** The text of {@code weft status}. */
 public final class StatusTable {
-  private static final String UNKNOWN = "unknown";
 
   private StatusTable() {}
 
@@ -21,7 +19,7 @@ public final class StatusTable {
             .row("id", s.node())
             .row("cluster", s.cluster())
             .row("address", s.address())
-            .row("role", s.role() == null ? UNKNOWN : s.role())
+            .row("role", s.role() == null ? "unknown" : s.role())
             .row("state", s.state())
             .row("health", s.health())
             .row("members", s.alive() + " of " + s.members() + " alive")
@@ -73,37 +71,30 @@ public final class StatusTable {
     return hosts.isEmpty() ? "" : "; " + label + ": " + String.join(", ", hosts);
   }
 
-  private static String tunnels(@Nullable TunnelCountsView tunnels) {
-    return tunnels == null
-        ? UNKNOWN
-        : tunnels.up()
-            + " of "
-            + tunnels.total()
-            + " up"
-            + ifAny(tunnels.down(), "down")
-            + ifAny(tunnels.degraded(), "degraded")
-            + ifAny(tunnels.connecting(), "connecting");
+  private static String tunnels(TunnelCountsView tunnels) {
+    return tunnels.up()
+        + " of "
+        + tunnels.total()
+        + " up"
+        + ifAny(tunnels.down(), "down")
+        + ifAny(tunnels.degraded(), "degraded")
+        + ifAny(tunnels.connecting(), "connecting");
   }
 
   private static String ifAny(int count, String state) {
     return count == 0 ? "" : ", " + count + " " + state;
   }
 
-  private static String quorum(@Nullable QuorumView quorum) {
-    return quorum == null
-        ? UNKNOWN
-        : "%s, %d of %d voters reachable%s"
-            .formatted(
-                quorum.available() ? "available" : "LOST",
-                quorum.reachable(),
-                quorum.voters(),
-                quorum.leader() == null ? "" : ", leader " + quorum.leader());
+  private static String quorum(QuorumView quorum) {
+    return "%s, %d of %d voters reachable%s"
+        .formatted(
+            quorum.available() ? "available" : "LOST",
+            quorum.reachable(),
+            quorum.voters(),
+            quorum.leader() == null ? "" : ", leader " + quorum.leader());
   }
 
-  private static String tolerance(@Nullable QuorumView quorum) {
-    if (quorum == null || quorum.toleratedFailures() == null) {
-      return UNKNOWN;
-    }
+  private static String tolerance(QuorumView quorum) {
     int failures = quorum.toleratedFailures();
     List<String> holders = quorum.caKeyHolders();
     int recoverable = holders.size() - 1;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.weft.node.api.view.CreateNetworkRequest;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.TokenRequest;
@@ -35,7 +35,7 @@ class JsonTest {
         "{\"name\":"
       })
   void mistypedValuesAreRejectedAndNotCoerced(String body) {
-    assertThatThrownBy(() -> Json.request(bytes(body), CreateNetworkRequest.class))
+    assertThatThrownBy(() -> Json.request(bytes(body), NetworkCreation.class))
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.USAGE))
         .hasMessageContaining("request body")
@@ -48,7 +48,8 @@ class JsonTest {
     assertThat(told("{\"name\":\"blue\",\"vni\":\"7\"}")).endsWith("'vni' must be a whole number");
     assertThat(told("{\"name\":5}")).endsWith("'name' must be a text");
     assertThat(told("{\"colour\":1}"))
-        .contains("unknown key 'colour', expected one of hostBlock, kind, mtu, name");
+        .contains(
+            "unknown key 'colour', expected one of dockerInterfaces, egressBandwidth, hostBlock");
     assertThat(told("{\"name\":\n oops")).contains("not JSON (line 2, column");
     assertThat(told("[]")).endsWith("a single object with no trailing data");
   }
@@ -56,14 +57,14 @@ class JsonTest {
   private static String told(String body) {
     ApiException refused =
         catchThrowableOfType(
-            ApiException.class, () -> Json.request(bytes(body), CreateNetworkRequest.class));
+            ApiException.class, () -> Json.request(bytes(body), NetworkCreation.class));
     return refused.line();
   }
 
   @Test
   void aRightBodyIsRead() {
     assertThat(Json.request(bytes("{\"ttlMillis\":5000,\"uses\":2}"), TokenRequest.class))
-        .isEqualTo(new TokenRequest(5000, 2));
+        .isEqualTo(new TokenRequest(5000, 2, null, null));
   }
 
   @Test
@@ -86,7 +87,17 @@ class JsonTest {
   void aPolicyIsReadAsTheClientWritesIt() {
     PolicyView policy =
         new PolicyView(
-            "db", "blue", new TreeMap<>(), List.of(new PolicyRuleView(null, null, null)));
+            "db",
+            "blue",
+            new TreeMap<>(),
+            List.of(new PolicyRuleView(null, null, null)),
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null);
     assertThat(Json.exactRequest(Json.bytes(policy), PolicyView.class)).isEqualTo(policy);
   }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
-import io.weft.node.api.internal.Wire.PolicyView;
 import io.weft.node.api.view.PolicyRuleView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.overlay.format.NetworkPolicyWriter;
 import io.weft.overlay.format.PolicyWriter;
 import io.weft.overlay.registry.Policy;

@@ -1,7 +1,7 @@
 package io.weft.node.resource.diagnostics;
 
 import io.weft.node.api.ApiException;
-import io.weft.node.api.internal.DiagnosticsView;
+import io.weft.node.api.view.DiagnosticsView;
 import io.weft.node.http.Route;
 import io.weft.overlay.config.EffectiveConfig;
 import java.util.function.Supplier;

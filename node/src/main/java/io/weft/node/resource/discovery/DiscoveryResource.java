@@ -2,7 +2,7 @@ package io.weft.node.resource.discovery;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.DiscoveryTokenView;
+import io.weft.node.api.view.DiscoveryTokenView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.http.Route;

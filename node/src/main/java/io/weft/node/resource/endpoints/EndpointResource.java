@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.ContainerStatsList;
-import io.weft.node.api.internal.Wire.EndpointView;
-import io.weft.node.api.internal.Wire.EndpointsView;
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.ContainerStatsList;
+import io.weft.node.api.view.EndpointView;
+import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.HostZonesView;

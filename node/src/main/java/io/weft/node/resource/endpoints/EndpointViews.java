@@ -1,7 +1,7 @@
 package io.weft.node.resource.endpoints;
 
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.view.EndpointView;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;

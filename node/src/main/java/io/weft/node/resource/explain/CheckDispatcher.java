@@ -4,7 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Json;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.query.EndpointQueries;

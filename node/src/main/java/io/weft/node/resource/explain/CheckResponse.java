@@ -1,6 +1,6 @@
 package io.weft.node.resource.explain;
 
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import java.util.List;
 
 /**

@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import io.weft.node.dns.wire.Answer;
 import io.weft.node.dns.wire.Query;
 import io.weft.node.dns.wire.Response;

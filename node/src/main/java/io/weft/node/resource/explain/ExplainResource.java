@@ -2,8 +2,8 @@ package io.weft.node.resource.explain;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.ExplainView;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.ExplainView;
+import io.weft.node.api.view.StepView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.TunnelHealthMonitor;
 import io.weft.node.http.Param;

@@ -3,7 +3,7 @@ package io.weft.node.resource.explain;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DeviceNames;

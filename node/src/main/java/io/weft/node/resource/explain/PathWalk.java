@@ -4,7 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import io.weft.node.resource.explain.CheckRequest.Kind;
 import io.weft.node.resource.policies.Destinations;
 import io.weft.node.resource.policies.Destinations.Attempt;

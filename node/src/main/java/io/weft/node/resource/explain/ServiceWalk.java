@@ -1,7 +1,7 @@
 package io.weft.node.resource.explain;
 
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import io.weft.node.resource.explain.CheckRequest.Kind;
 import io.weft.node.resource.policies.Destinations;
 import io.weft.overlay.policy.Party;

@@ -5,7 +5,7 @@ import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.SocketAddresses;
 import io.weft.linux.ffi.Sockets;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.StepView;
 import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;

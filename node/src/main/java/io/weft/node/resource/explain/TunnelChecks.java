@@ -2,9 +2,9 @@ package io.weft.node.resource.explain;
 
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.PingView;
-import io.weft.node.api.internal.StepView;
-import io.weft.node.api.internal.TransitionView;
+import io.weft.node.api.view.PingView;
+import io.weft.node.api.view.StepView;
+import io.weft.node.api.view.TransitionView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.dataplane.TunnelHealthMonitor;
 import io.weft.node.resource.tunnels.TunnelOpener;

@@ -2,8 +2,8 @@ package io.weft.node.resource.flows;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowsView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.rpc.RpcController;

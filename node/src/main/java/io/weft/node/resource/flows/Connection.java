@@ -2,7 +2,7 @@ package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample.Arrival;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.overlay.policy.ContainerPorts;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyEvaluator;

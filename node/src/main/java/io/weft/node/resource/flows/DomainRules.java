@@ -2,7 +2,7 @@ package io.weft.node.resource.flows;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.node.api.internal.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.vxlan.desired.PortRange;

@@ -1,9 +1,9 @@
 package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample.Arrival;
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadFlowsView;
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.node.resource.flows.FlowTable.Seen;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.Verdict;

@@ -2,10 +2,10 @@ package io.weft.node.resource.flows;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.FlowsView;
-import io.weft.node.api.internal.SuggestionView;
-import io.weft.node.api.internal.WorkloadFlowsView;
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.FlowsView;
+import io.weft.node.api.view.SuggestionView;
+import io.weft.node.api.view.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;

@@ -1,8 +1,8 @@
 package io.weft.node.resource.flows;
 
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadFlowsView;
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.Scope;
 import java.util.Comparator;

@@ -2,10 +2,10 @@ package io.weft.node.resource.flows;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.node.api.internal.SuggestionView;
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadFlowsView;
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.SuggestionView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadFlowsView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.registry.Capability;

@@ -2,8 +2,8 @@ package io.weft.node.resource.flows;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.node.api.internal.WorkloadFlowView;
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.WorkloadFlowView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.PolicyDirection;

@@ -1,7 +1,7 @@
 package io.weft.node.resource.flows;
 
-import io.weft.node.api.internal.FlowView;
-import io.weft.node.api.internal.FlowsView;
+import io.weft.node.api.view.FlowView;
+import io.weft.node.api.view.FlowsView;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

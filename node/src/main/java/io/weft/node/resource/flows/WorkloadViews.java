@@ -1,6 +1,6 @@
 package io.weft.node.resource.flows;
 
-import io.weft.node.api.internal.WorkloadView;
+import io.weft.node.api.view.WorkloadView;
 import io.weft.overlay.labels.LabelServices;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.records.EndpointRecord;

@@ -2,9 +2,9 @@ package io.weft.node.resource.hosts;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.ApprovalRequest;
-import io.weft.node.api.internal.ApprovalView;
-import io.weft.node.api.internal.ApprovalsView;
+import io.weft.node.api.view.ApprovalRequest;
+import io.weft.node.api.view.ApprovalView;
+import io.weft.node.api.view.ApprovalsView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.HostLookup;
 import io.weft.node.http.Param;

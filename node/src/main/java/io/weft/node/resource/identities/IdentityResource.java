@@ -2,10 +2,10 @@ package io.weft.node.resource.identities;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.IdentitiesView;
-import io.weft.node.api.internal.IdentityRequest;
-import io.weft.node.api.internal.IdentityView;
 import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.IdentitiesView;
+import io.weft.node.api.view.IdentityRequest;
+import io.weft.node.api.view.IdentityView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;

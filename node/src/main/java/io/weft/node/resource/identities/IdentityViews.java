@@ -2,8 +2,8 @@ package io.weft.node.resource.identities;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.IdentityRequest;
-import io.weft.node.api.internal.IdentityView;
+import io.weft.node.api.view.IdentityRequest;
+import io.weft.node.api.view.IdentityView;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.WorkloadIdentity;

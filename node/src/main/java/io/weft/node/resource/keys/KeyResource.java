@@ -1,8 +1,8 @@
 package io.weft.node.resource.keys;
 
-import io.weft.node.api.internal.PendingRotationsView;
 import io.weft.node.api.view.CaRotationView;
 import io.weft.node.api.view.KeysView;
+import io.weft.node.api.view.PendingRotationsView;
 import io.weft.node.api.view.RotationView;
 import io.weft.node.api.view.TunnelRotationView;
 import io.weft.node.control.CoreClient;

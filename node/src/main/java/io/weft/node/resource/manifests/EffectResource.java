@@ -2,8 +2,8 @@ package io.weft.node.resource.manifests;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.EffectsRequest;
-import io.weft.node.api.internal.EffectsView;
+import io.weft.node.api.view.EffectsRequest;
+import io.weft.node.api.view.EffectsView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Route;
 import io.weft.overlay.agent.query.HostQueries;

@@ -2,8 +2,8 @@ package io.weft.node.resource.members;
 
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.internal.TopologyHostView;
-import io.weft.node.api.internal.TopologyView;
+import io.weft.node.api.view.TopologyHostView;
+import io.weft.node.api.view.TopologyView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Route;
 import io.weft.overlay.agent.query.PeerQueries;

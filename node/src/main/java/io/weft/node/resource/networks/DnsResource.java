@@ -2,9 +2,9 @@ package io.weft.node.resource.networks;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.DnsRecordView;
-import io.weft.node.api.internal.DnsRecordsView;
-import io.weft.node.api.internal.DnsRequest;
+import io.weft.node.api.view.DnsRecordView;
+import io.weft.node.api.view.DnsRecordsView;
+import io.weft.node.api.view.DnsRequest;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;

@@ -3,12 +3,12 @@ package io.weft.node.resource.networks;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.NetworkUpdate;
-import io.weft.node.api.internal.Wire.NetworkCreation;
-import io.weft.node.api.internal.Wire.NetworkDetails;
-import io.weft.node.api.internal.Wire.NetworkList;
 import io.weft.node.api.view.FreshnessView;
+import io.weft.node.api.view.NetworkCreation;
+import io.weft.node.api.view.NetworkList;
+import io.weft.node.api.view.NetworkUpdate;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.SchemaName;
 import io.weft.node.config.HostNetwork;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
@@ -52,7 +52,7 @@ public final class NetworkResource {
         calls.peers(
             core ->
                 core.registry().networks().stream()
-                    .map(network -> details(network, core.networkMtu(network)))
+                    .map(network -> view(network, core.networkMtu(network)))
                     .toList()),
         freshness.stale(),
         freshness.ageSeconds());
@@ -62,7 +62,8 @@ public final class NetworkResource {
       value = "POST /v1/networks",
       summary = "Create a network",
       description = "Idempotent: the same request returns the existing network.")
-  public CompletableFuture<NetworkDetails> createNetwork(NetworkCreation request) {
+  @SchemaName("NetworkDetails")
+  public CompletableFuture<NetworkView> createNetwork(NetworkCreation request) {
     NetworkCommands.CreateNetwork command =
         new NetworkCommands.CreateNetwork(
                 request.name(),
@@ -83,11 +84,7 @@ public final class NetworkResource {
     return calls
         .submit(prepare(command, null))
         .thenApply(NetworkResource::networkOf)
-        .thenCompose(
-            created -> {
-              int mtu = tunnelMtu(created);
-              return mirrored(view(created, mtu)).thenApply(_ -> details(created, mtu));
-            });
+        .thenCompose(created -> mirrored(view(created, tunnelMtu(created))));
   }
 
   /**
@@ -150,7 +147,8 @@ public final class NetworkResource {
               + " kind (overlay or internal) changes only while the network has no endpoints."
               + " ingressBandwidth and egressBandwidth (such as 10mbit, or unlimited) apply at once."
               + " These need feature level 5; labelServices needs level 3, and hidden level 6.")
-  public NetworkDetails updateNetwork(
+  @SchemaName("NetworkDetails")
+  public NetworkView updateNetwork(
       @Param(name = "network", description = "The network name.") String name,
       NetworkUpdate request) {
     if (request.setsNothing()) {
@@ -167,7 +165,7 @@ public final class NetworkResource {
       NetworkSettings changes = current.with(settings).settings().changesFrom(current.settings());
       settings = settings.without(setting -> costly.contains(setting) && !changes.states(setting));
       if (settings.stated().isEmpty()) {
-        return details(current, tunnelMtu(current));
+        return view(current, tunnelMtu(current));
       }
     }
     if (settings.states(NetworkSetting.KIND)) {
@@ -179,7 +177,7 @@ public final class NetworkResource {
       afterKindChange(name);
     }
     Network updated = networkOf(answer);
-    return details(updated, tunnelMtu(updated));
+    return view(updated, tunnelMtu(updated));
   }
 
   /** Throws if the network is in use, because endpoints keep the routes that they started with. */
@@ -242,9 +240,9 @@ public final class NetworkResource {
     return calls.peers(core -> core.networkMtu(network));
   }
 
-  private static NetworkDetails details(Network n, int tunnelMtu) {
+  public static NetworkView view(Network n, int tunnelMtu) {
     var limits = BandwidthOptions.of(n.bandwidth()).texts();
-    return new NetworkDetails(
+    return new NetworkView(
         n.name(),
         n.id(),
         n.vni(),
@@ -258,20 +256,6 @@ public final class NetworkResource {
         n.kind() == NetworkKind.POOL ? null : n.dockerInterfaces().text(),
         limits.get(BandwidthOptions.INGRESS),
         limits.get(BandwidthOptions.EGRESS));
-  }
-
-  public static NetworkView view(Network n, int tunnelMtu) {
-    return new NetworkView(
-        n.name(),
-        n.id(),
-        n.vni(),
-        n.subnet().toString(),
-        Objects.toString(n.subnet6(), null),
-        Math.min(n.mtu(), tunnelMtu),
-        n.hostBlockLength(),
-        Objects.toString(n.reserved(), null),
-        n.kind().text(),
-        n.labelServices());
   }
 
   @Route(

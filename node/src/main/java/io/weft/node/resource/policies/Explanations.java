@@ -5,7 +5,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.PolicyVerdictView;
+import io.weft.node.api.view.PolicyVerdictView;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.policy.ContainerPorts;
 import io.weft.overlay.policy.Party;

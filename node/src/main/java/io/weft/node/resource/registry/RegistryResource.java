@@ -2,13 +2,13 @@ package io.weft.node.resource.registry;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.IdentityView;
-import io.weft.node.api.internal.Wire.RegistryChangeView;
-import io.weft.node.api.internal.Wire.RegistryChangesView;
-import io.weft.node.api.internal.Wire.RegistryEntryView;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.HostView;
+import io.weft.node.api.view.IdentityView;
+import io.weft.node.api.view.RegistryChangeView;
+import io.weft.node.api.view.RegistryChangesView;
 import io.weft.node.api.view.RegistryCopyView;
+import io.weft.node.api.view.RegistryEntryView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
@@ -134,45 +134,30 @@ public final class RegistryResource {
     String id = change.key();
     return switch (change) {
       case RegistryChange.NetworkIs c ->
-          new RegistryChangeView(
-              "network", id, NetworkResource.view(c.network(), core.linkMtu()), null, null);
-      case RegistryChange.NetworkGone c -> new RegistryChangeView("network", id, null, null, null);
+          RegistryChangeView.of("network", id, NetworkResource.view(c.network(), core.linkMtu()));
+      case RegistryChange.NetworkGone c -> RegistryChangeView.of("network", id, null);
       case RegistryChange.LeaseIs c ->
-          new RegistryChangeView("lease", id, null, IpamResource.view(c.lease()), null);
-      case RegistryChange.LeaseGone c -> new RegistryChangeView("lease", id, null, null, null);
+          RegistryChangeView.of("lease", id, IpamResource.view(c.lease()));
+      case RegistryChange.LeaseGone c -> RegistryChangeView.of("lease", id, null);
       case RegistryChange.PolicyIs c ->
-          new RegistryChangeView(
-              "policy", id, null, null, null, PolicyViews.view(c.policy()), null, null, null);
+          RegistryChangeView.of("policy", id, PolicyViews.view(c.policy()));
       case RegistryChange.ServiceIs c ->
-          new RegistryChangeView(
-              "service",
-              id,
-              null,
-              null,
-              null,
-              null,
-              ServiceViews.definition(c.service()),
-              null,
-              null);
-      case RegistryChange.ServiceGone c -> new RegistryChangeView("service", id, null, null, null);
-      case RegistryChange.PolicyGone c -> new RegistryChangeView("policy", id, null, null, null);
+          RegistryChangeView.of("service", id, ServiceViews.definition(c.service()));
+      case RegistryChange.ServiceGone c -> RegistryChangeView.of("service", id, null);
+      case RegistryChange.PolicyGone c -> RegistryChangeView.of("policy", id, null);
       case RegistryChange.DnsIs c ->
-          new RegistryChangeView(
-              "dns", id, null, null, null, null, null, DnsResource.view(c.records()), null);
-      case RegistryChange.DnsGone c -> new RegistryChangeView("dns", id, null, null, null);
+          RegistryChangeView.of("dns", id, DnsResource.view(c.records()));
+      case RegistryChange.DnsGone c -> RegistryChangeView.of("dns", id, null);
       case RegistryChange.IdentityIs c -> {
         IdentityView identity = IdentityViews.view(core.registry(), c.identity());
-        yield new RegistryChangeView("identity", id, null, null, null, null, null, null, identity);
+        yield RegistryChangeView.of("identity", id, identity);
       }
-      case RegistryChange.IdentityGone c ->
-          new RegistryChangeView("identity", id, null, null, null);
-      case RegistryChange.HostGone c -> new RegistryChangeView("host", id, null, null, null);
+      case RegistryChange.IdentityGone c -> RegistryChangeView.of("identity", id, null);
+      case RegistryChange.HostGone c -> RegistryChangeView.of("host", id, null);
       case RegistryChange.HostIs c ->
-          new RegistryChangeView(
+          RegistryChangeView.of(
               "host",
               id,
-              null,
-              null,
               new HostView(id, c.host().name(), c.host().state().name().toLowerCase(Locale.ROOT)));
     };
   }

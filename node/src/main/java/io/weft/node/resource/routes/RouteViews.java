@@ -2,7 +2,7 @@ package io.weft.node.resource.routes;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.node.api.internal.RouteView;
+import io.weft.node.api.view.RouteView;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;

@@ -4,7 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.PingView;
+import io.weft.node.api.view.PingView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.control.MemberLookup;
 import io.weft.node.dataplane.TunnelHealthMonitor;

@@ -1,7 +1,7 @@
 package io.weft.node.resource.verify;
 
-import io.weft.node.api.internal.VerifyCheckView;
-import io.weft.node.api.internal.VerifyView;
+import io.weft.node.api.view.VerifyCheckView;
+import io.weft.node.api.view.VerifyView;
 import io.weft.overlay.registry.Host;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.weft.node.resource.verify;
 
 import io.weft.node.api.ApiException;
-import io.weft.node.api.internal.VerifyCheckView;
-import io.weft.node.api.internal.VerifyRequest;
+import io.weft.node.api.view.VerifyCheckView;
+import io.weft.node.api.view.VerifyRequest;
 import io.weft.node.resource.explain.ExplainResource;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;

@@ -2,8 +2,8 @@ package io.weft.node.resource.verify;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.VerifyRequest;
-import io.weft.node.api.internal.VerifyView;
+import io.weft.node.api.view.VerifyRequest;
+import io.weft.node.api.view.VerifyView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.health.HealthMonitor;
 import io.weft.node.http.Param;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
-import io.weft.node.api.internal.ManifestFile;
+import io.weft.node.api.view.ManifestFile;
 import io.weft.overlay.effect.Effects;
 import io.weft.overlay.effect.Match;
 import io.weft.overlay.effect.Surroundings;

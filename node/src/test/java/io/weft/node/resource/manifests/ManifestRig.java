@@ -2,7 +2,7 @@ package io.weft.node.resource.manifests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.api.internal.ManifestFile;
+import io.weft.node.api.view.ManifestFile;
 import io.weft.overlay.format.Manifest;
 import io.weft.overlay.format.ManifestWriter;
 import io.weft.overlay.format.Resource;

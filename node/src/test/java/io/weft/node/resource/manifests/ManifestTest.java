@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
-import io.weft.node.api.internal.ManifestFile;
+import io.weft.node.api.view.ManifestFile;
 import io.weft.overlay.format.Manifest;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.manifest.Inventory;

@@ -2,7 +2,7 @@ package io.weft.node.resource.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.api.internal.VerifyRequest;
+import io.weft.node.api.view.VerifyRequest;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;

@@ -1,6 +1,5 @@
 package io.weft.node.api.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -27,39 +26,18 @@ public record AttachRequest(
     @Nullable String name,
     @Nullable SortedMap<String, String> labels,
     @Nullable String ifname,
-    // Omitted when unset, because older agents refuse unknown keys.
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> aliases,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean defaultRoute,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> allowedAddresses) {
+    @Nullable List<String> aliases,
+    @Nullable Boolean dns,
+    @Nullable Boolean defaultRoute,
+    @Nullable List<String> allowedAddresses) {
   public AttachRequest {
     labels =
         labels == null ? new TreeMap<>() : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
   }
 
-  /** A request without allowed addresses. */
-  public AttachRequest(
-      String network,
-      String netns,
-      @Nullable String ip,
-      @Nullable String name,
-      @Nullable SortedMap<String, String> labels,
-      @Nullable String ifname,
-      @Nullable List<String> aliases,
-      @Nullable Boolean dns,
-      @Nullable Boolean defaultRoute) {
-    this(network, netns, ip, name, labels, ifname, aliases, dns, defaultRoute, null);
-  }
-
-  /** A request for the interface alone. */
-  public AttachRequest(
-      String network,
-      String netns,
-      @Nullable String ip,
-      @Nullable String name,
-      @Nullable SortedMap<String, String> labels,
-      @Nullable String ifname) {
-    this(network, netns, ip, name, labels, ifname, null, null, null, null);
+  /** An endpoint for which the agent chooses everything. */
+  public static AttachRequest withDefaults(String network, String netns) {
+    return new AttachRequest(network, netns, null, null, null, null, null, null, null, null);
   }
 
   /** The labels, never null. */

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Load balancer settings. Values are as in {@code weft service create}, and null selects the
  * default.
+ *
+ * @param split such as {@code version=stable:90,canary:10}
+ * @param maxConnections the most open connections from one client host to each backend
  */
 public record BalancerView(
     SortedMap<String, String> selector,
@@ -19,29 +22,6 @@ public record BalancerView(
     @Nullable Long healthTimeoutMillis,
     @Nullable Integer maxFails,
     @Nullable Long ejectMillis,
-    // Omitted when unset, because older agents refuse unknown keys.
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean preserveClient) {
-  /** A service that masquerades the clients of its published ports. */
-  public BalancerView(
-      SortedMap<String, String> selector,
-      List<String> ports,
-      @Nullable List<String> publish,
-      @Nullable String algorithm,
-      @Nullable String health,
-      @Nullable Long healthIntervalMillis,
-      @Nullable Long healthTimeoutMillis,
-      @Nullable Integer maxFails,
-      @Nullable Long ejectMillis) {
-    this(
-        selector,
-        ports,
-        publish,
-        algorithm,
-        health,
-        healthIntervalMillis,
-        healthTimeoutMillis,
-        maxFails,
-        ejectMillis,
-        null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean preserveClient,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String split,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer maxConnections) {}

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param runtime what manages it: attach, host or docker; null for another host's endpoint
  * @param allowedAddresses additional CIDRs that it may use
  * @param ports its exposed ports, such as tcp/80
+ * @param published the host ports that Weft forwards to a local endpoint, as in {@code docker ps}
+ * @param ingressBandwidth with {@code egressBandwidth}, its effective limit, such as "10mbit"; null
+ *     if unlimited
  */
 public record EndpointView(
     String id,
@@ -28,52 +31,7 @@ public record EndpointView(
     List<String> aliases,
     @Nullable String runtime,
     List<String> allowedAddresses,
-    List<String> ports) {
-  /** Older agents send no aliases. */
-  public EndpointView {
-    aliases = aliases == null ? List.of() : List.copyOf(aliases);
-    allowedAddresses = allowedAddresses == null ? List.of() : List.copyOf(allowedAddresses);
-    ports = ports == null ? List.of() : List.copyOf(ports);
-  }
-
-  /** An endpoint without exposed ports. */
-  public EndpointView(
-      String id,
-      String name,
-      String network,
-      String ip,
-      @Nullable String ip6,
-      String mac,
-      String host,
-      SortedMap<String, String> labels,
-      List<String> aliases,
-      @Nullable String runtime,
-      List<String> allowedAddresses) {
-    this(
-        id,
-        name,
-        network,
-        ip,
-        ip6,
-        mac,
-        host,
-        labels,
-        aliases,
-        runtime,
-        allowedAddresses,
-        List.of());
-  }
-
-  /** An endpoint without aliases, of an unknown runtime. */
-  public EndpointView(
-      String id,
-      String name,
-      String network,
-      String ip,
-      @Nullable String ip6,
-      String mac,
-      String host,
-      SortedMap<String, String> labels) {
-    this(id, name, network, ip, ip6, mac, host, labels, List.of(), null, List.of());
-  }
-}
+    List<String> ports,
+    List<String> published,
+    @Nullable String ingressBandwidth,
+    @Nullable String egressBandwidth) {}

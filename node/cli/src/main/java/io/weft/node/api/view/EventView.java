@@ -17,9 +17,4 @@ public record EventView(
     String type,
     String subject,
     String cause,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UserEventView user) {
-  /** A system event. */
-  public EventView(long index, String time, String type, String subject, String cause) {
-    this(index, time, type, subject, cause, null);
-  }
-}
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UserEventView user) {}

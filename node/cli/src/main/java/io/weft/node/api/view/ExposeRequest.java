@@ -1,6 +1,5 @@
 package io.weft.node.api.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +18,4 @@ public record ExposeRequest(
     @Nullable String name,
     @Nullable SortedMap<String, String> labels,
     @Nullable List<String> aliases,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean dns) {
-  /** A request that leaves the host's DNS setting unchanged. */
-  public ExposeRequest(
-      String network,
-      @Nullable String ip,
-      @Nullable String name,
-      @Nullable SortedMap<String, String> labels,
-      @Nullable List<String> aliases) {
-    this(network, ip, name, labels, aliases, null);
-  }
-}
+    @Nullable Boolean dns) {}

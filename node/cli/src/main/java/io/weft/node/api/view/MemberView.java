@@ -24,32 +24,4 @@ public record MemberView(
     SortedMap<String, String> labels,
     @Nullable String degraded,
     @Nullable String role,
-    @Nullable WorkerLimits limits) {
-
-  /** A member whose role is unknown. */
-  public MemberView(
-      String id,
-      String name,
-      String address,
-      String state,
-      long incarnation,
-      long generation,
-      long version,
-      double rttMillis,
-      SortedMap<String, String> labels,
-      @Nullable String degraded) {
-    this(
-        id,
-        name,
-        address,
-        state,
-        incarnation,
-        generation,
-        version,
-        rttMillis,
-        labels,
-        degraded,
-        null,
-        null);
-  }
-}
+    @Nullable WorkerLimits limits) {}

@@ -1,6 +1,5 @@
 package io.weft.node.api.view;
 
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param reserved a CIDR in {@code subnet} for explicitly requested addresses, or null
  * @param kind "overlay", "internal" (no route out) or "pool" (addresses only)
  * @param labelServices whether its endpoints' labels may define services
+ * @param dockerInterfaces "hidden", "one", "two" or "auto"; null for a pool
+ * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
+ *     "10mbit"; null if unlimited
  */
 public record NetworkView(
     String name,
@@ -24,36 +26,7 @@ public record NetworkView(
     int hostBlock,
     @Nullable String reserved,
     String kind,
-    boolean labelServices) {
-  /** Older agents send no kind. */
-  public NetworkView {
-    kind = Objects.requireNonNullElse(kind, "overlay");
-  }
-
-  /** A network with label services disabled. */
-  public NetworkView(
-      String name,
-      String id,
-      int vni,
-      @Nullable String subnet,
-      @Nullable String subnet6,
-      int mtu,
-      int hostBlock,
-      @Nullable String reserved,
-      String kind) {
-    this(name, id, vni, subnet, subnet6, mtu, hostBlock, reserved, kind, false);
-  }
-
-  /** An overlay network. */
-  public NetworkView(
-      String name,
-      String id,
-      int vni,
-      @Nullable String subnet,
-      @Nullable String subnet6,
-      int mtu,
-      int hostBlock,
-      @Nullable String reserved) {
-    this(name, id, vni, subnet, subnet6, mtu, hostBlock, reserved, "overlay");
-  }
-}
+    boolean labelServices,
+    @Nullable String dockerInterfaces,
+    @Nullable String ingressBandwidth,
+    @Nullable String egressBandwidth) {}

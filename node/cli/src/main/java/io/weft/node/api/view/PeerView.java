@@ -20,22 +20,4 @@ public record PeerView(
     double rttMillis,
     @Nullable String backoffUntil,
     @Nullable String lastError,
-    List<String> via) {
-
-  /** An older agent sends no {@code via}. */
-  public PeerView {
-    via = via == null ? List.of() : List.copyOf(via);
-  }
-
-  /** A peer whose link uses no relays. */
-  public PeerView(
-      String id,
-      String address,
-      String udp,
-      String tcp,
-      double rttMillis,
-      @Nullable String backoffUntil,
-      @Nullable String lastError) {
-    this(id, address, udp, tcp, rttMillis, backoffUntil, lastError, List.of());
-  }
-}
+    List<String> via) {}

@@ -2,7 +2,6 @@ package io.weft.node.api.view;
 
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * All network policies.
@@ -11,14 +10,4 @@ import java.util.TreeMap;
  */
 public record PoliciesView(
     List<PolicyView> policies, boolean stale, long ageSeconds, SortedMap<String, Long> denied)
-    implements RegistryRead {
-  /** Older agents send no counts. */
-  public PoliciesView {
-    denied = denied == null ? new TreeMap<>() : denied;
-  }
-
-  /** A list without counts. */
-  public PoliciesView(List<PolicyView> policies, boolean stale, long ageSeconds) {
-    this(policies, stale, ageSeconds, new TreeMap<>());
-  }
-}
+    implements RegistryRead {}

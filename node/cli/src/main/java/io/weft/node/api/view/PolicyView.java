@@ -17,17 +17,24 @@ import org.jspecify.annotations.Nullable;
  * @param egress the permitted egress; if absent, egress is not isolated
  * @param egressOnly true if ingress is not isolated; implied by {@code egress} without {@code
  *     allow}
+ * @param reject true if denied outbound connections fail at once
+ * @param filterPublished true if ingress rules also apply to containers' published ports
+ * @param restrictDns true if only the outside names of domain rules resolve
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record PolicyView(
     String name,
     String network,
     SortedMap<String, String> select,
     List<PolicyRuleView> allow,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PolicySpecView spec,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean audit,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<EgressRuleView> egress,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean egressOnly) {
-  /** A request may omit {@code allow}, but released clients expect it in every response. */
+    @Nullable PolicySpecView spec,
+    @Nullable Boolean audit,
+    @Nullable List<EgressRuleView> egress,
+    @Nullable Boolean egressOnly,
+    @Nullable Boolean reject,
+    @Nullable Boolean filterPublished,
+    @Nullable Boolean restrictDns) {
+  /** A request may omit {@code allow}, but every response has it. */
   public PolicyView {
     if (allow == null && egress != null) {
       allow = List.of();
@@ -35,39 +42,19 @@ public record PolicyView(
     }
   }
 
-  /** A policy without {@code egress}. */
-  public PolicyView(
-      String name,
-      String network,
-      SortedMap<String, String> select,
-      List<PolicyRuleView> allow,
-      @Nullable PolicySpecView spec,
-      @Nullable Boolean audit) {
-    this(name, network, select, allow, spec, audit, null, null);
-  }
-
-  /** An enforced policy. */
-  public PolicyView(
-      String name,
-      String network,
-      SortedMap<String, String> select,
-      List<PolicyRuleView> allow,
-      @Nullable PolicySpecView spec) {
-    this(name, network, select, allow, spec, null);
-  }
-
-  /** A policy in Weft's own format. */
-  public PolicyView(
-      String name, String network, SortedMap<String, String> select, List<PolicyRuleView> allow) {
-    this(name, network, select, allow, null);
-  }
-
-  /**
-   * A copy with the given audit mode. False is omitted from the JSON, because older agents reject
-   * the key.
-   */
+  /** A copy with the given audit mode. False is omitted from the JSON. */
   public PolicyView withAudit(boolean wanted) {
     return new PolicyView(
-        name, network, select, allow, spec, wanted ? true : null, egress, egressOnly);
+        name,
+        network,
+        select,
+        allow,
+        spec,
+        wanted ? true : null,
+        egress,
+        egressOnly,
+        reject,
+        filterPublished,
+        restrictDns);
   }
 }

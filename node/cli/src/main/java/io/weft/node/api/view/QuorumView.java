@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param reachable how many voters are alive
  * @param leader the leader's name; null if none is known
  * @param toleratedFailures how many more hosts can fail, whichever they are, before the quorum is
- *     lost; null from an older agent
+ *     lost
  * @param caKeyHolders the names of the live hosts that hold the CA key
  */
 public record QuorumView(
@@ -17,15 +17,5 @@ public record QuorumView(
     int voters,
     int reachable,
     @Nullable String leader,
-    @Nullable Integer toleratedFailures,
-    List<String> caKeyHolders) {
-  /** Older agents omit the holders. */
-  public QuorumView {
-    caKeyHolders = caKeyHolders == null ? List.of() : List.copyOf(caKeyHolders);
-  }
-
-  /** A quorum with only the fields that release 0.2.0 reports. */
-  public QuorumView(boolean available, int voters, int reachable, @Nullable String leader) {
-    this(available, voters, reachable, leader, null, List.of());
-  }
-}
+    int toleratedFailures,
+    List<String> caKeyHolders) {}

@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A registry object after a change. It was deleted if the field for its kind is absent.
  *
- * @param kind "network", "lease", "policy", "service" or "host"
+ * @param kind "network", "lease", "policy", "service", "host", "dns" or "identity"
  * @param id unique within its kind
  * @param service without its host, which the leases give
+ * @param dns a custom record set or forwarded zone
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RegistryChangeView(
@@ -18,14 +19,20 @@ public record RegistryChangeView(
     @Nullable LeaseView lease,
     @Nullable HostView host,
     @Nullable PolicyView policy,
-    @Nullable ServiceView service) {
-  /** A change to a network, lease or host. */
-  public RegistryChangeView(
-      String kind,
-      String id,
-      @Nullable NetworkView network,
-      @Nullable LeaseView lease,
-      @Nullable HostView host) {
-    this(kind, id, network, lease, host, null, null);
+    @Nullable ServiceView service,
+    @Nullable DnsRecordView dns,
+    @Nullable IdentityView identity) {
+  /** A change to the object, which is the view for its kind, or null if it was deleted. */
+  public static RegistryChangeView of(String kind, String id, @Nullable Record object) {
+    return new RegistryChangeView(
+        kind,
+        id,
+        object instanceof NetworkView network ? network : null,
+        object instanceof LeaseView lease ? lease : null,
+        object instanceof HostView host ? host : null,
+        object instanceof PolicyView policy ? policy : null,
+        object instanceof ServiceView service ? service : null,
+        object instanceof DnsRecordView dns ? dns : null,
+        object instanceof IdentityView identity ? identity : null);
   }
 }

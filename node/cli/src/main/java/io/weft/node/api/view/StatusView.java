@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param outdatedHosts active hosts that keep the cluster below this build's level
  * @param unreachableHosts active hosts that keep it there because their level is unknown
  * @param registryDiverged whether this replica's state hash differs from the leader's
- * @param health "ok", or the worst level of the warnings; "unknown" from an older agent
+ * @param health "ok", or the worst level of the warnings
  * @param warnings current problems, failures first
  * @param role "admin" or "worker"; null if unknown
  */
@@ -49,128 +49,8 @@ public record StatusView(
     List<String> unreachableHosts,
     boolean registryDiverged,
     String health,
-    @Nullable QuorumView quorum,
-    @Nullable TunnelCountsView tunnels,
+    QuorumView quorum,
+    TunnelCountsView tunnels,
     List<WarningView> warnings,
     @Nullable String role)
-    implements RegistryRead {
-  /** Level 1 agents omit the keys about feature levels and health. */
-  public StatusView {
-    health = health == null ? "unknown" : health;
-    warnings = warnings == null ? List.of() : List.copyOf(warnings);
-    featureLevel = Math.max(1, featureLevel);
-    supportedFeatureLevel = Math.max(1, supportedFeatureLevel);
-    outdatedHosts = outdatedHosts == null ? List.of() : List.copyOf(outdatedHosts);
-    unreachableHosts = unreachableHosts == null ? List.of() : List.copyOf(unreachableHosts);
-  }
-
-  /** The status of an agent at feature level 1. */
-  public StatusView(
-      String node,
-      String name,
-      String cluster,
-      String address,
-      String state,
-      long generation,
-      long incarnation,
-      String raftRole,
-      @Nullable Long term,
-      long commitIndex,
-      int members,
-      int alive,
-      String driver,
-      String driverWhy,
-      int mtu,
-      String version,
-      boolean stale,
-      long ageSeconds) {
-    this(
-        node,
-        name,
-        cluster,
-        address,
-        state,
-        generation,
-        incarnation,
-        raftRole,
-        term,
-        commitIndex,
-        members,
-        alive,
-        driver,
-        driverWhy,
-        mtu,
-        version,
-        stale,
-        ageSeconds,
-        1,
-        1,
-        List.of(),
-        List.of(),
-        false,
-        "unknown",
-        null,
-        null,
-        List.of());
-  }
-
-  /** The status of a node whose role is unknown. */
-  public StatusView(
-      String node,
-      String name,
-      String cluster,
-      String address,
-      String state,
-      long generation,
-      long incarnation,
-      String raftRole,
-      @Nullable Long term,
-      long commitIndex,
-      int members,
-      int alive,
-      String driver,
-      String driverWhy,
-      int mtu,
-      String version,
-      boolean stale,
-      long ageSeconds,
-      int featureLevel,
-      int supportedFeatureLevel,
-      List<String> outdatedHosts,
-      List<String> unreachableHosts,
-      boolean registryDiverged,
-      String health,
-      @Nullable QuorumView quorum,
-      @Nullable TunnelCountsView tunnels,
-      List<WarningView> warnings) {
-    this(
-        node,
-        name,
-        cluster,
-        address,
-        state,
-        generation,
-        incarnation,
-        raftRole,
-        term,
-        commitIndex,
-        members,
-        alive,
-        driver,
-        driverWhy,
-        mtu,
-        version,
-        stale,
-        ageSeconds,
-        featureLevel,
-        supportedFeatureLevel,
-        outdatedHosts,
-        unreachableHosts,
-        registryDiverged,
-        health,
-        quorum,
-        tunnels,
-        warnings,
-        null);
-  }
-}
+    implements RegistryRead {}

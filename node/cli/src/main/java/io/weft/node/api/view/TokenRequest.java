@@ -1,6 +1,5 @@
 package io.weft.node.api.view;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,12 +8,4 @@ import org.jspecify.annotations.Nullable;
  * @param role "admin" or "worker"; by default "worker" if there are limits, and otherwise "admin"
  */
 public record TokenRequest(
-    long ttlMillis,
-    int uses,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String role,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable WorkerLimits limits) {
-  /** A token for admins. */
-  public TokenRequest(long ttlMillis, int uses) {
-    this(ttlMillis, uses, null, null);
-  }
-}
+    long ttlMillis, int uses, @Nullable String role, @Nullable WorkerLimits limits) {}

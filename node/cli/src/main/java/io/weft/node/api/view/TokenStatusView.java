@@ -21,10 +21,4 @@ public record TokenStatusView(
     int uses,
     List<String> usedBy,
     @Nullable String role,
-    @Nullable WorkerLimits limits) {
-
-  /** A token whose role is unknown. */
-  public TokenStatusView(String id, String state, String expires, int uses, List<String> usedBy) {
-    this(id, state, expires, uses, usedBy, null, null);
-  }
-}
+    @Nullable WorkerLimits limits) {}

@@ -1,7 +1,6 @@
 package io.weft.node.api.view;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,56 +42,4 @@ public record TunnelView(
     @Nullable String lastError,
     String path,
     List<String> via,
-    boolean overTls) {
-  /** An older agent reports no path. */
-  public TunnelView {
-    path = Objects.requireNonNullElse(path, "direct");
-    via = List.copyOf(Objects.requireNonNullElse(via, List.of()));
-  }
-
-  /** A direct tunnel. */
-  public TunnelView(
-      String peer,
-      String address,
-      String driver,
-      String state,
-      int mtu,
-      int pathMtu,
-      double rttMillis,
-      int lossPercent,
-      long spiIn,
-      long spiOut,
-      @Nullable String rekeyedAt,
-      long txPackets,
-      long rxPackets,
-      long txBytes,
-      long rxBytes,
-      long replayDrops,
-      long authDrops,
-      @Nullable String roamedTo,
-      @Nullable String lastError) {
-    this(
-        peer,
-        address,
-        driver,
-        state,
-        mtu,
-        pathMtu,
-        rttMillis,
-        lossPercent,
-        spiIn,
-        spiOut,
-        rekeyedAt,
-        txPackets,
-        rxPackets,
-        txBytes,
-        rxBytes,
-        replayDrops,
-        authDrops,
-        roamedTo,
-        lastError,
-        "direct",
-        List.of(),
-        false);
-  }
-}
+    boolean overTls) {}

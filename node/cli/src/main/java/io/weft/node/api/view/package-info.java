@@ -1,10 +1,5 @@
-/**
- * Request and response bodies. {@code ApiClient} exposes them, so their package is released API;
- * other bodies belong in {@code node.api.internal}.
- */
+/** Request and response bodies. Their JSON keys and OpenAPI schema names are stable. */
 @NullMarked
-@PublicApi
 package io.weft.node.api.view;
 
-import io.weft.security.PublicApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,16 +1,16 @@
 package io.weft.node.cli.common;
 
-import io.weft.node.api.internal.DnsRecordView;
-import io.weft.node.api.internal.IdentityView;
-import io.weft.node.api.internal.RouteView;
-import io.weft.node.api.internal.Wire.EndpointView;
-import io.weft.node.api.internal.Wire.NetworkDetails;
-import io.weft.node.api.internal.Wire.PolicyView;
-import io.weft.node.api.internal.Wire.ServiceView;
+import io.weft.node.api.view.DnsRecordView;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EventView;
+import io.weft.node.api.view.IdentityView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.MemberView;
+import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.PeerView;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.RouteView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.TokenStatusView;
 import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.VoterView;
@@ -23,7 +23,7 @@ public enum ResourceType {
   PEER("peers", PeerView.class, "id", "host2", "id"),
   VOTER("voters", VoterView.class, "id", "host2", "id"),
   TUNNEL("tunnels", TunnelView.class, "peer", "host2", "peer", "address"),
-  NETWORK("networks", NetworkDetails.class, "", "blue", "name", "id"),
+  NETWORK("networks", NetworkView.class, "", "blue", "name", "id"),
   ENDPOINT("endpoints", EndpointView.class, "host", "web", "id", "name", "ip", "ip6"),
   LEASE("leases", LeaseView.class, "holder", "10.32.1.0/24", "block"),
   POLICY("policies", PolicyView.class, "", "db", "name"),

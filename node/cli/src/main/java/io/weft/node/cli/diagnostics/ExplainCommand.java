@@ -2,8 +2,8 @@ package io.weft.node.cli.diagnostics;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.ExplainView;
-import io.weft.node.api.internal.StepView;
+import io.weft.node.api.view.ExplainView;
+import io.weft.node.api.view.StepView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.table.Table;

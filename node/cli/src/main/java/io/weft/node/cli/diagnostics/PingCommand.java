@@ -3,7 +3,7 @@ package io.weft.node.cli.diagnostics;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.PingView;
+import io.weft.node.api.view.PingView;
 import io.weft.node.cli.common.DurationConverter;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.cli.common.NumberConverters;

@@ -1,7 +1,6 @@
 package io.weft.node.cli.diagnostics;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.Wire.NetworkList;
 import io.weft.node.api.view.MemberView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelView;
@@ -151,9 +150,7 @@ final class TopModel {
         yield table.format();
       }
       case LOSS -> ContainerRates.table(sample.containers());
-      case NETWORKS ->
-          NetworksCommand.table(
-              client.get("/v1/networks?local=true", NetworkList.class).networks());
+      case NETWORKS -> NetworksCommand.table(client.local().networks().networks());
       case EVENTS -> {
         Table table = new Table("UTC", "TYPE", "SUBJECT", "CAUSE");
         client

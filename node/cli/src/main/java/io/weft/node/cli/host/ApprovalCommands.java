@@ -1,8 +1,8 @@
 package io.weft.node.cli.host;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.ApprovalRequest;
-import io.weft.node.api.internal.ApprovalsView;
+import io.weft.node.api.view.ApprovalRequest;
+import io.weft.node.api.view.ApprovalsView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.table.Table;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.weft.node.cli.identities;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.IdentitiesView;
-import io.weft.node.api.internal.IdentityRequest;
-import io.weft.node.api.internal.IdentityView;
+import io.weft.node.api.view.IdentitiesView;
+import io.weft.node.api.view.IdentityRequest;
+import io.weft.node.api.view.IdentityView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.DurationConverter;

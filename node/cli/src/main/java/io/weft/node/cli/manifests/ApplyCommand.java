@@ -1,7 +1,7 @@
 package io.weft.node.cli.manifests;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.ApplyView;
+import io.weft.node.api.view.ApplyView;
 import io.weft.node.cli.common.AgentCall;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -3,7 +3,7 @@ package io.weft.node.cli.manifests;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.ApplyView;
+import io.weft.node.api.view.ApplyView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.ExitCodes;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.weft.node.cli.manifests;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.weft.node.api.Json;
-import io.weft.node.api.internal.ManifestFile;
+import io.weft.node.api.view.ManifestFile;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.cli.common.OutputFormat;
 import io.weft.node.cli.common.OutputOption;

@@ -40,7 +40,7 @@ public final class MembersCommand implements Callable<Integer> {
   private static final String MEMBER_EVENTS = "member-";
 
   /** Marks the end of the stream. */
-  private static final EventView END = new EventView(-1, "", "", "", "");
+  private static final EventView END = new EventView(-1, "", "", "", "", null);
 
   /** Events buffered for a slow terminal before the stream blocks. */
   private static final int MAX_WAITING = 4_096;

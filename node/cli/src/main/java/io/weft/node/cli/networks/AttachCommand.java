@@ -3,8 +3,8 @@ package io.weft.node.cli.networks;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.Wire.EndpointView;
 import io.weft.node.api.view.AttachRequest;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.table.Listings;
@@ -120,9 +120,7 @@ public final class AttachCommand extends AgentCall<EndpointView> {
 
   @Override
   protected EndpointView ask(ApiClient client) {
-    return client.call(
-        "POST",
-        "/v1/endpoints",
+    return client.attach(
         new AttachRequest(
             network,
             target.path().toString(),
@@ -133,8 +131,7 @@ public final class AttachCommand extends AgentCall<EndpointView> {
             aliases,
             dns,
             defaultRoute,
-            allowedAddresses),
-        EndpointView.class);
+            allowedAddresses));
   }
 
   private SortedMap<String, String> allLabels() {

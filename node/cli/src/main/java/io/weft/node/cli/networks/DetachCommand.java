@@ -1,7 +1,7 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.cli.common.AgentCall;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,8 +18,7 @@ public final class DetachCommand extends AgentCall<EndpointView> {
 
   @Override
   protected EndpointView ask(ApiClient client) {
-    return client.call(
-        "DELETE", "/v1/endpoints/" + ApiClient.encoded(endpoint), null, EndpointView.class);
+    return client.detach(endpoint);
   }
 
   @Override

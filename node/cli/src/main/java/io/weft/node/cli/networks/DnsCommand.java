@@ -1,9 +1,9 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.DnsRecordView;
-import io.weft.node.api.internal.DnsRecordsView;
-import io.weft.node.api.internal.DnsRequest;
+import io.weft.node.api.view.DnsRecordView;
+import io.weft.node.api.view.DnsRecordsView;
+import io.weft.node.api.view.DnsRequest;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.EffectReport;

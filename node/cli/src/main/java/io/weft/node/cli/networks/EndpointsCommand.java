@@ -1,7 +1,7 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.Wire.EndpointsView;
+import io.weft.node.api.view.EndpointsView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.ResourceType;
@@ -19,7 +19,7 @@ public final class EndpointsCommand extends AgentCall<EndpointsView> {
 
   @Override
   protected EndpointsView ask(ApiClient client) {
-    return client.get("/v1/endpoints", EndpointsView.class);
+    return client.endpoints();
   }
 
   @Override

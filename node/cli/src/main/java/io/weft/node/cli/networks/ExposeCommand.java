@@ -3,7 +3,7 @@ package io.weft.node.cli.networks;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.ExposeRequest;
 import io.weft.node.api.view.HostZonesView;
 import io.weft.node.cli.common.AgentCall;
@@ -57,12 +57,9 @@ public final class ExposeCommand extends AgentCall<EndpointView> {
   @Override
   protected EndpointView ask(ApiClient client) {
     EndpointView endpoint =
-        client.call(
-            "POST",
-            "/v1/exposed",
+        client.expose(
             new ExposeRequest(
-                network, ip, name, labels == null ? null : new TreeMap<>(labels), aliases, dns),
-            EndpointView.class);
+                network, ip, name, labels == null ? null : new TreeMap<>(labels), aliases, dns));
     if (dns != null && dns) {
       client.get("/v1/host-zones", HostZonesView.class).zones().stream()
           .filter(zone -> zone.network().equals(endpoint.network()))

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.Wire.NetworkCreation;
+import io.weft.node.api.view.NetworkCreation;
 import io.weft.node.input.InputFiles;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.input.Literals;

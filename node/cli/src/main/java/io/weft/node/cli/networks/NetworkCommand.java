@@ -3,9 +3,8 @@ package io.weft.node.cli.networks;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.NetworkUpdate;
-import io.weft.node.api.internal.Wire.NetworkCreation;
-import io.weft.node.api.internal.Wire.NetworkDetails;
+import io.weft.node.api.view.NetworkCreation;
+import io.weft.node.api.view.NetworkUpdate;
 import io.weft.node.api.view.NetworkView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
@@ -51,7 +50,7 @@ public final class NetworkCommand extends CommandGroup {
       name = "create",
       description = "Create a network; omitted settings are chosen automatically.",
       footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16 --host-block 24"})
-  static final class Create extends AgentCall<NetworkDetails> {
+  static final class Create extends AgentCall<NetworkView> {
     @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
 
@@ -116,7 +115,7 @@ public final class NetworkCommand extends CommandGroup {
     private @Nullable Path flannel;
 
     @Override
-    protected NetworkDetails ask(ApiClient client) {
+    protected NetworkView ask(ApiClient client) {
       if (internal && pool) {
         throw new ApiException(ErrorKind.USAGE, "--internal and --pool are mutually exclusive");
       }
@@ -142,28 +141,28 @@ public final class NetworkCommand extends CommandGroup {
       }
       NetworkCreation creation =
           flannel == null ? flags : FlannelFile.read(flannel, flags, this::note);
-      NetworkDetails created = client.call("POST", "/v1/networks", creation, NetworkDetails.class);
+      NetworkView created = client.createNetwork(creation);
       return labelServices
           ? update(client, name, new NetworkUpdate(true, null, null, null, null))
           : created;
     }
 
     @Override
-    protected String text(NetworkDetails network) {
+    protected String text(NetworkView network) {
       return NetworksCommand.table(List.of(network));
     }
   }
 
-  private static NetworkDetails update(ApiClient client, String name, NetworkUpdate update) {
+  private static NetworkView update(ApiClient client, String name, NetworkUpdate update) {
     return client.call(
-        "PATCH", "/v1/networks/" + ApiClient.encoded(name), update, NetworkDetails.class);
+        "PATCH", "/v1/networks/" + ApiClient.encoded(name), update, NetworkView.class);
   }
 
   @Command(
       name = "update",
       description = "Change a network; omitted settings stay as they are.",
       footer = {"", "Example:", "  weft network update blue --docker-interfaces auto"})
-  static final class Update extends AgentCall<NetworkDetails> {
+  static final class Update extends AgentCall<NetworkView> {
     @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
 
@@ -188,7 +187,7 @@ public final class NetworkCommand extends CommandGroup {
     private @Nullable Boolean internal;
 
     @Override
-    protected NetworkDetails ask(ApiClient client) {
+    protected NetworkView ask(ApiClient client) {
       String kind = internal == null ? null : internal ? "internal" : "overlay";
       NetworkUpdate update =
           new NetworkUpdate(labelServices, dockerInterfaces, kind, limits.ingress, limits.egress);
@@ -201,7 +200,7 @@ public final class NetworkCommand extends CommandGroup {
     }
 
     @Override
-    protected String text(NetworkDetails network) {
+    protected String text(NetworkView network) {
       StringBuilder text = new StringBuilder();
       if (labelServices != null) {
         text.append(

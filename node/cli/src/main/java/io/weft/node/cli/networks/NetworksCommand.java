@@ -1,8 +1,8 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.Wire.NetworkDetails;
-import io.weft.node.api.internal.Wire.NetworkList;
+import io.weft.node.api.view.NetworkList;
+import io.weft.node.api.view.NetworkView;
 import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
@@ -20,7 +20,7 @@ public final class NetworksCommand extends RegistryCall<NetworkList> {
 
   @Override
   protected NetworkList read(ApiClient client) {
-    return client.get("/v1/networks" + (isLocal() ? "?local=true" : ""), NetworkList.class);
+    return client.networks();
   }
 
   @Override
@@ -28,10 +28,10 @@ public final class NetworksCommand extends RegistryCall<NetworkList> {
     return table(answer.networks());
   }
 
-  public static String table(List<NetworkDetails> networks) {
+  public static String table(List<NetworkView> networks) {
     Table table =
         new Table("NAME", "VNI", "SUBNET", "SUBNET6", "MTU", "HOST-BLOCK", "RESERVED", "KIND");
-    for (NetworkDetails n : networks) {
+    for (NetworkView n : networks) {
       table.row(
           n.name(),
           n.vni(),

@@ -1,10 +1,10 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.AdvertiseRequest;
-import io.weft.node.api.internal.ExportRequest;
-import io.weft.node.api.internal.RouteView;
-import io.weft.node.api.internal.RoutesView;
+import io.weft.node.api.view.AdvertiseRequest;
+import io.weft.node.api.view.ExportRequest;
+import io.weft.node.api.view.RouteView;
+import io.weft.node.api.view.RoutesView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.ListOptions;

@@ -1,7 +1,7 @@
 package io.weft.node.cli.networks;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.Wire.EndpointView;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.cli.common.AgentCall;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,8 +16,7 @@ public final class UnexposeCommand extends AgentCall<EndpointView> {
 
   @Override
   protected EndpointView ask(ApiClient client) {
-    return client.call(
-        "DELETE", "/v1/exposed/" + ApiClient.encoded(network), null, EndpointView.class);
+    return client.unexpose(network);
   }
 
   @Override

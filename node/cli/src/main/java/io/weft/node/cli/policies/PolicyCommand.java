@@ -2,9 +2,9 @@ package io.weft.node.cli.policies;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.PolicyVerdictView;
-import io.weft.node.api.internal.Wire.PoliciesView;
-import io.weft.node.api.internal.Wire.PolicyView;
+import io.weft.node.api.view.PoliciesView;
+import io.weft.node.api.view.PolicyVerdictView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.RemovedPolicyView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
@@ -139,7 +139,7 @@ public final class PolicyCommand extends CommandGroup {
 
     @Override
     protected PoliciesView read(ApiClient client) {
-      return client.get("/v1/policies" + (isLocal() ? "?local=true" : ""), PoliciesView.class);
+      return client.policies();
     }
 
     @Override

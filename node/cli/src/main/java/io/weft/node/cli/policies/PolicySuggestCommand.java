@@ -3,7 +3,7 @@ package io.weft.node.cli.policies;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.SuggestionView;
+import io.weft.node.api.view.SuggestionView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.input.PolicyViews;

@@ -3,9 +3,9 @@ package io.weft.node.cli.policies;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.PolicyBatchView;
-import io.weft.node.api.internal.Wire.PoliciesView;
-import io.weft.node.api.internal.Wire.PolicyView;
+import io.weft.node.api.view.PoliciesView;
+import io.weft.node.api.view.PolicyBatchView;
+import io.weft.node.api.view.PolicyView;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Policy;
@@ -92,7 +92,7 @@ final class PolicyUpload {
 
   private static List<PolicyView> send(ApiClient client, List<PolicyView> batch) {
     return batch.size() == 1
-        ? List.of(client.call("POST", "/v1/policies", batch.getFirst(), PolicyView.class))
+        ? List.of(client.applyPolicy(batch.getFirst()))
         : client
             .call("POST", "/v1/policy-batches", new PolicyBatchView(batch), PolicyBatchView.class)
             .policies();

@@ -2,16 +2,16 @@ package io.weft.node.cli.registry;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.Json;
-import io.weft.node.api.internal.DnsRecordView;
-import io.weft.node.api.internal.IdentityView;
-import io.weft.node.api.internal.Wire.PolicyView;
-import io.weft.node.api.internal.Wire.RegistryChangeView;
-import io.weft.node.api.internal.Wire.RegistryChangesView;
-import io.weft.node.api.internal.Wire.RegistryEntryView;
-import io.weft.node.api.internal.Wire.ServiceView;
+import io.weft.node.api.view.DnsRecordView;
 import io.weft.node.api.view.HostView;
+import io.weft.node.api.view.IdentityView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.NetworkView;
+import io.weft.node.api.view.PolicyView;
+import io.weft.node.api.view.RegistryChangeView;
+import io.weft.node.api.view.RegistryChangesView;
+import io.weft.node.api.view.RegistryEntryView;
+import io.weft.node.api.view.ServiceView;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.cli.common.OutputOption;
 import io.weft.node.cli.common.SocketOption;
@@ -51,10 +51,7 @@ public final class RegistryWatchCommand implements Callable<Integer> {
     PrintWriter out = output.out();
     long known = after;
     while (!out.checkError()) {
-      RegistryChangesView changes =
-          client.get(
-              "/v1/registry/changes?after=" + known + "&wait=" + WAIT_SECONDS,
-              RegistryChangesView.class);
+      RegistryChangesView changes = client.registryChanges(known, WAIT_SECONDS);
       changes.entries().forEach(entry -> print(out, entry));
       known = changes.index();
     }

@@ -2,10 +2,10 @@ package io.weft.node.cli.services;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.SplitGroupView;
-import io.weft.node.api.internal.Wire.ServiceView;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.SplitGroupView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.DurationConverter;
 import io.weft.node.cli.common.ExitCodes;
@@ -28,10 +28,6 @@ final class BackendCommands {
 
   static List<BackendView> of(ServiceView service) {
     return Objects.requireNonNullElse(service.backends(), List.of());
-  }
-
-  static ServiceView read(ApiClient client, String name) {
-    return client.get("/v1/services/" + ApiClient.encoded(name), ServiceView.class);
   }
 
   /** A table of the groups of those services that have a split, after an empty line. */
@@ -66,7 +62,7 @@ final class BackendCommands {
     while (of(service).stream().anyMatch(pending)
         && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
       LockSupport.parkNanos(POLL.toNanos());
-      service = read(client, service.name());
+      service = client.service(service.name());
     }
     return service;
   }
@@ -96,7 +92,7 @@ final class BackendCommands {
 
     @Override
     protected ServiceView ask(ApiClient client) {
-      return read(client, service);
+      return client.service(service);
     }
 
     @Override
@@ -142,7 +138,7 @@ final class BackendCommands {
       BackendView first = client.setBackend(service, new BackendRequest(endpoint, true, null));
       Predicate<BackendView> same = backend -> backend.id().equals(first.id());
       Predicate<BackendView> draining = same.and(backend -> backend.state().equals("draining"));
-      List<BackendView> last = of(await(client, read(client, service), draining, timeout));
+      List<BackendView> last = of(await(client, client.service(service), draining, timeout));
       timedOut = !timeout.isZero() && last.stream().anyMatch(draining);
       if (timedOut) {
         note("the backend is still draining; run the command again to wait longer");

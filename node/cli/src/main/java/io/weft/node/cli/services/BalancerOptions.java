@@ -2,8 +2,8 @@ package io.weft.node.cli.services;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.internal.ServiceUpdate;
-import io.weft.node.api.internal.Wire.BalancerView;
+import io.weft.node.api.view.BalancerView;
+import io.weft.node.api.view.ServiceUpdate;
 import io.weft.node.cli.common.DurationConverter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.weft.node.cli.services;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.DiscoveryTokenView;
+import io.weft.node.api.view.DiscoveryTokenView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.weft.node.cli.services;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.internal.Wire.BalancerView;
-import io.weft.node.api.internal.Wire.ServiceRequest;
-import io.weft.node.api.internal.Wire.ServiceView;
-import io.weft.node.api.internal.Wire.ServicesView;
 import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.BalancerView;
+import io.weft.node.api.view.ServiceRequest;
+import io.weft.node.api.view.ServiceView;
+import io.weft.node.api.view.ServicesView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.EffectReport;
@@ -56,7 +56,7 @@ public final class ServiceCommand extends CommandGroup {
     }
     // Its backends may have published their labels only since the write.
     boolean empty = written.balancer() != null && BackendCommands.of(written).isEmpty();
-    ServiceView current = empty ? BackendCommands.read(client, written.name()) : written;
+    ServiceView current = empty ? client.service(written.name()) : written;
     return BackendCommands.await(client, current, b -> b.state().equals("starting"), FIRST_CHECKS);
   }
 
@@ -124,11 +124,7 @@ public final class ServiceCommand extends CommandGroup {
     @Override
     protected ServiceView ask(ApiClient client) {
       ServiceView created =
-          client.call(
-              "POST",
-              "/v1/services",
-              new ServiceRequest(name, network, ip, balancer.view()),
-              ServiceView.class);
+          client.createService(new ServiceRequest(name, network, ip, balancer.view()));
       return settle(client, created, this::note);
     }
 
@@ -189,8 +185,7 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     protected ServiceView ask(ApiClient client) {
-      return client.call(
-          "DELETE", "/v1/services/" + ApiClient.encoded(name), null, ServiceView.class);
+      return client.removeService(name);
     }
 
     @Override
@@ -208,7 +203,7 @@ public final class ServiceCommand extends CommandGroup {
 
     @Override
     protected ServicesView read(ApiClient client) {
-      return client.get("/v1/services" + (isLocal() ? "?local=true" : ""), ServicesView.class);
+      return client.services();
     }
 
     @Override

@@ -1,6 +1,0 @@
-package io.weft.node.api.internal;
-
-import java.util.List;
-
-/** The counters of this host's containers, ordered by name. */
-public record ContainerStatsList(List<ContainerStatsView> containers) {}

@@ -1,8 +1,0 @@
-package io.weft.node.api.internal;
-
-import io.weft.node.api.view.RegistryRead;
-import java.util.List;
-
-/** DNS record sets, ordered by ID. */
-public record DnsRecordsView(List<DnsRecordView> records, boolean stale, long ageSeconds)
-    implements RegistryRead {}

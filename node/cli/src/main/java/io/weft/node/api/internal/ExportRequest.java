@@ -1,4 +1,0 @@
-package io.weft.node.api.internal;
-
-/** Exports this host's blocks of a network to a kernel routing table. */
-public record ExportRequest(String network, int table) {}

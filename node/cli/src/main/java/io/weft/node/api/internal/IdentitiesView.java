@@ -1,8 +1,0 @@
-package io.weft.node.api.internal;
-
-import io.weft.node.api.view.RegistryRead;
-import java.util.List;
-
-/** Workload identities, ordered by name. */
-public record IdentitiesView(List<IdentityView> identities, boolean stale, long ageSeconds)
-    implements RegistryRead {}
