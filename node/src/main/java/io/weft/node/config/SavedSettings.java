@@ -4,6 +4,7 @@ import io.weft.node.datadir.HostFiles;
 import io.weft.node.input.InputFiles;
 import io.weft.overlay.config.ConfigLoader;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +14,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** The {@code --set} values of {@code init} and {@code join}, kept in the data directory. */
 public final class SavedSettings {
+
+  private static final Pattern HOLD =
+      Pattern.compile("(?m)^maxFeatureLevel: ['\"]?([0-9]{1,9})['\"]?$");
 
   private SavedSettings() {}
 
@@ -27,8 +32,18 @@ public final class SavedSettings {
     Path file = dataDir.resolve(HostFiles.SAVED_SETTINGS);
     return Files.exists(file) && new HostFiles(dataDir).initialised()
         ? Optional.of(
-            new ConfigLoader.Source(file.toString(), InputFiles.read(file, Settings.MAX_FILE_KIB)))
+            new ConfigLoader.Source(
+                file.toString(), withOldestHold(InputFiles.read(file, Settings.MAX_FILE_KIB))))
         : Optional.empty();
+  }
+
+  /** A hold at a level that this build cannot run becomes one at the lowest level that it can. */
+  private static String withOldestHold(String yaml) {
+    return HOLD.matcher(yaml)
+        .replaceAll(
+            hold ->
+                "maxFeatureLevel: "
+                    + FeatureLevel.requiredOfHosts(Integer.parseInt(hold.group(1))));
   }
 
   /** Writes the file even if there are no values, so that it replaces a leftover one. */

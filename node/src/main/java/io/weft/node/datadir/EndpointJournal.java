@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The format of {@code endpoints.json} from feature level 2: JSON lines, each under a checksum. The
- * first holds the whole state, and each later one what a save changed. Endpoints refer to label
- * sets by their order of appearance in the file.
+ * The format of {@code endpoints.json}: JSON lines, each under a checksum. The first holds the
+ * whole state, and each later one what a save changed. Endpoints refer to label sets by their order
+ * of appearance in the file.
  *
  * <p>A header holds a length up to which the file is known to be synced. It is updated after each
  * append, so it may lag but never leads. That tells a torn append from later damage.
@@ -58,14 +58,11 @@ final class EndpointJournal {
     this.file = file;
   }
 
-  /** Saves durably. Without {@code append} it writes the format that level 1 builds read. */
-  synchronized void save(LocalState state, boolean append) throws IOException {
+  /** Saves durably. */
+  synchronized void save(LocalState state) throws IOException {
     LocalState before = saved;
     saved = null; // after a failure the tail is unknown
-    if (!append) {
-      SecretFiles.write(file, LocalStateFile.write(state));
-      return;
-    }
+
     if (before == null
         || bytes > MAX_BYTES
         || lines > LINES_PER_ENDPOINT * state.byId().size()

@@ -1,7 +1,6 @@
 package io.weft.node.datadir;
 
 import io.weft.overlay.agent.control.Generations;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,9 +12,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The generation of the last start, followed above feature level 1 by a downgrade guard.
+ * The generation of the last start, followed by a downgrade guard.
  *
- * <p>A level 1 build treats a newer registry as corrupt and rebuilds it from the Raft log, skipping
+ * <p>Release 0.1.0 treats a newer registry as corrupt and rebuilds it from the Raft log, skipping
  * what it does not know. It does refuse to start if this file holds more than a number.
  *
  * <p>The {@linkplain Generations spare generations} are empty files in a directory next to it.
@@ -24,7 +23,7 @@ record GenerationFile(Path path) {
   static final String SPARES = "generation.spares";
 
   private static final String GUARD =
-      "\nDo not edit. This cluster is above feature level 1 and an older build would corrupt its registry: upgrade Weft on this host.";
+      "\nDo not edit. An older build would corrupt this registry: upgrade Weft on this host.";
 
   long last() throws IOException {
     try {
@@ -47,7 +46,7 @@ record GenerationFile(Path path) {
   void save(long generation) throws IOException {
     String number = Long.toString(generation);
     try {
-      write(number, excludesLevel1());
+      SecretFiles.write(path, (number + GUARD).getBytes(StandardCharsets.US_ASCII));
     } catch (IOException e) {
       try {
         overwrite(number);
@@ -109,35 +108,11 @@ record GenerationFile(Path path) {
     }
   }
 
-  /** Adds or removes the guard, as the cluster's level requires. */
-  void guardFor(int featureLevel) throws IOException {
-    if (Files.exists(path)) {
-      String text = read();
-      boolean guard = featureLevel > FeatureLevel.BASE;
-      if (guard != isGuarded(text)) {
-        write(number(text), guard);
-      }
-    }
-  }
-
-  /** Whether level 1 builds refuse this data directory. */
-  boolean excludesLevel1() throws IOException {
-    return Files.exists(path) && isGuarded(read());
-  }
-
   private String read() throws IOException {
     return Files.readString(path, StandardCharsets.ISO_8859_1).strip();
   }
 
   private static String number(String text) {
     return text.lines().findFirst().orElse("");
-  }
-
-  private static boolean isGuarded(String text) {
-    return text.contains("\n");
-  }
-
-  private void write(String number, boolean guard) throws IOException {
-    SecretFiles.write(path, (guard ? number + GUARD : number).getBytes(StandardCharsets.US_ASCII));
   }
 }

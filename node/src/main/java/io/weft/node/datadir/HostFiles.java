@@ -125,7 +125,7 @@ public final class HostFiles {
   public HostFiles(Path directory) {
     this.directory = directory;
     this.journal = new EndpointJournal(endpoints());
-    this.replica = new ReplicaFiles(directory, generation());
+    this.replica = new ReplicaFiles(directory);
     this.pending = new PendingWrites(directory);
   }
 
@@ -365,7 +365,7 @@ public final class HostFiles {
   }
 
   public void saveLocal(LocalState state) throws IOException {
-    journal.save(state, new GenerationFile(generation()).excludesLevel1());
+    journal.save(state);
   }
 
   public boolean ranBefore() {

@@ -46,14 +46,6 @@ final class LocalStateFile {
 
   private LocalStateFile() {}
 
-  static byte[] write(LocalState state) throws IOException {
-    ObjectNode content = content(state, state.endpoints());
-    writeAddressHistory(content, LocalState.NONE, state);
-    ObjectNode file = JSON.createObjectNode();
-    file.put("crc32c", checksum(content)).set("state", content);
-    return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
-  }
-
   /** The state with only these of its endpoints. */
   static ObjectNode content(LocalState state, List<LocalEndpoint> listed) {
     ObjectNode content = JSON.createObjectNode();

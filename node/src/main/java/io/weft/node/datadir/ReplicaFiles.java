@@ -4,7 +4,6 @@ import io.weft.linux.files.StateFiles;
 import io.weft.overlay.agent.control.HostOptions.SavedRegistry;
 import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,14 +21,14 @@ public final class ReplicaFiles {
 
   private final Path snapshot;
   private final Path tailPath;
-  private final Path generation;
+
   private final RegistryTailFile tailFile;
   private volatile long savedSnapshotIndex = -1;
 
-  ReplicaFiles(Path directory, Path generation) {
+  ReplicaFiles(Path directory) {
     this.snapshot = directory.resolve("registry");
     this.tailPath = directory.resolve("registry.tail");
-    this.generation = generation;
+
     this.tailFile = new RegistryTailFile(tailPath);
   }
 
@@ -66,7 +65,7 @@ public final class ReplicaFiles {
   }
 
   public void save(long index, byte[] state) throws IOException {
-    new GenerationFile(generation).guardFor(FeatureLevel.ofSnapshot(state));
+
     writeIndexed(snapshot, index, state);
     Files.deleteIfExists(tailPath);
     savedSnapshotIndex = index;

@@ -20,7 +20,9 @@ public enum LevelHold {
   /** Saves a hold or a release for the next agent. */
   void save(HostConfig config, int clusterLevel) throws IOException {
     if (this == HOLD) {
-      SavedSettings.update(config.files(), new TreeMap<>(Map.of(KEY, "" + clusterLevel)));
+      SavedSettings.update(
+          config.files(),
+          new TreeMap<>(Map.of(KEY, "" + FeatureLevel.requiredOfHosts(clusterLevel))));
     } else {
       SavedSettings.remove(config.files(), KEY);
     }
@@ -28,7 +30,8 @@ public enum LevelHold {
 
   /** Asks the new agent, because this process cannot see all that overrides a saved setting. */
   void verify(StatusView status) {
-    int wanted = this == HOLD ? status.featureLevel() : FeatureLevel.SUPPORTED;
+    int wanted =
+        this == HOLD ? FeatureLevel.requiredOfHosts(status.featureLevel()) : FeatureLevel.SUPPORTED;
     if (this != KEEP && status.supportedFeatureLevel() != wanted) {
       throw new ApiException(
           ErrorKind.REFUSED,

@@ -69,7 +69,7 @@ class EndpointJournalTest {
   }
 
   @Test
-  void everySaveIsReadBackAcrossCompactionsAndFormats() throws IOException {
+  void everySaveIsReadBackAcrossCompactions() throws IOException {
     EndpointJournal journal = new EndpointJournal(file());
     Random random = new Random(1);
     for (int step = 0; step < 80; step++) {
@@ -86,11 +86,10 @@ class EndpointJournalTest {
                           .mapToObj(n -> new AddressRelease("net", claim(n).address(), n))
                           .toList(),
                       AddressRelease::key));
-      boolean append = step % 20 != 0;
-      journal.save(state, append);
+
+      journal.save(state);
       byte[] bytes = Files.readAllBytes(file());
-      assertThat(append ? EndpointJournal.read(bytes) : LocalStateFile.read(bytes))
-          .isEqualTo(state);
+      assertThat(EndpointJournal.read(bytes)).isEqualTo(state);
     }
   }
 
@@ -98,9 +97,9 @@ class EndpointJournalTest {
   void aSaveAppendsOnlyItsChangeAndMayBeTornAnywhere() throws IOException {
     EndpointJournal journal = new EndpointJournal(file());
     LocalState before = state(IntStream.range(1, 5));
-    journal.save(before, true);
+    journal.save(before);
     byte[] first = Files.readAllBytes(file());
-    journal.save(state(IntStream.range(1, 6)), true);
+    journal.save(state(IntStream.range(1, 6)));
     assertThat(Files.readAllLines(file()).getLast()).contains("e5").doesNotContain("e4", "app");
 
     byte[] bytes = Files.readAllBytes(file());
@@ -123,9 +122,9 @@ class EndpointJournalTest {
   @Test
   void aDeletedFileIsRewrittenWhole() throws IOException {
     EndpointJournal journal = new EndpointJournal(file());
-    journal.save(state(IntStream.of(1)), true);
+    journal.save(state(IntStream.of(1)));
     Files.delete(file());
-    journal.save(state(IntStream.of(1, 2)), true);
+    journal.save(state(IntStream.of(1, 2)));
     assertThat(EndpointJournal.read(Files.readAllBytes(file())).endpoints()).hasSize(2);
   }
 
@@ -149,6 +148,7 @@ class EndpointJournalTest {
             List.of(
                 new LocalEndpoint(
                     e.record(), "net", e.netns(), "eth0", e.stage(), e.owner(), options)));
-    assertThat(LocalStateFile.read(LocalStateFile.write(state))).isEqualTo(state);
+    new EndpointJournal(file()).save(state);
+    assertThat(EndpointJournal.read(Files.readAllBytes(file()))).isEqualTo(state);
   }
 }

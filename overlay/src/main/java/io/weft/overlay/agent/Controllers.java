@@ -95,8 +95,7 @@ final class Controllers {
     var tunnels = new TunnelController(cluster, exchange);
     var paths = new PathController(cluster, keyring, tunnels);
     var takeover = new TakeoverController(cluster, tunnels);
-    var rpc =
-        new RpcController(cluster.context(), cluster.links(), cluster.topology(), cluster.access());
+    var rpc = new RpcController(cluster.context(), cluster.topology(), cluster.access());
     var ranges = new RangeExchange(cluster, rpc);
     var mtu = new MtuController(cluster);
     var local = new LocalEndpoints(cluster, ranges, mtu);

@@ -4,7 +4,6 @@ import io.weft.gossip.Member;
 import io.weft.overlay.agent.query.ReplicaQueries;
 import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
@@ -45,7 +44,6 @@ public record HostFacts(
     boolean quorum,
     boolean reclaimed,
     boolean recovering,
-    boolean canHoldBlocks,
     long quarantineMillis,
     SortedSet<NodeId> workers,
     SortedMap<NodeId, WorkerClaim> claims) {
@@ -80,7 +78,6 @@ public record HostFacts(
         liveLeader || (core.registryInReach() && core.registryAgeMillis().isEmpty()),
         view.recoveryEpoch() == 0 || core.hasReclaimedLeases(),
         view.isRecovering(),
-        view.supports(Capability.BLOCK_HOLDS),
         view.quarantineMillis(),
         workers,
         claims);

@@ -248,7 +248,7 @@ public final class NodeArbiter {
       return;
     }
     List<NodeId> behind = roster.select(Status::isBehind);
-    if (host.canHoldBlocks() && !behind.isEmpty()) {
+    if (!behind.isEmpty()) {
       act.accept(
           report(
               "no new address block is leased until the recovered registry has reached "
@@ -258,7 +258,7 @@ public final class NodeArbiter {
         holdNanos = now + Duration.ofMillis(host.quarantineMillis()).toNanos() / 8;
         act.accept(new Decision.Hold(new ClusterCommands.HoldBlocks(host.recoveryEpoch(), true)));
       }
-    } else if (host.canHoldBlocks() && host.recovering() && roster.outside().isEmpty()) {
+    } else if (host.recovering() && roster.outside().isEmpty()) {
       act.accept(new Decision.Hold(new ClusterCommands.HoldBlocks(host.recoveryEpoch(), false)));
     }
     dead.forEach(id -> act.accept(new Decision.Remove(id)));

@@ -1,7 +1,6 @@
 package io.weft.overlay.check;
 
 import io.weft.overlay.check.AddressFinding.Kind;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
@@ -19,13 +18,13 @@ final class BlockRules {
 
   private final Hosts hosts;
   private final long quarantineMillis;
-  private final boolean returnsRanges;
+
   private final List<AddressFinding> findings;
 
   BlockRules(Hosts hosts, RegistryView registry, List<AddressFinding> findings) {
     this.hosts = hosts;
     this.quarantineMillis = registry.quarantineMillis();
-    this.returnsRanges = registry.supports(Capability.RANGE_RETURNS);
+
     this.findings = findings;
   }
 
@@ -52,7 +51,7 @@ final class BlockRules {
             "%s releases it automatically within a minute; check again");
       }
     }
-    if (subnet.free() == 0 && !(returnsRanges && subnet.hasSpare(hosts::present))) {
+    if (subnet.free() == 0 && !subnet.hasSpare(hosts::present)) {
       full(subnet, byHolder, nowMillis);
     }
   }
@@ -87,7 +86,7 @@ final class BlockRules {
           leak(
               lease,
               "%s holds it but has no endpoint in it, and has room in another block",
-              returnsRanges && !lease.block().isIpv6()
+              !lease.block().isIpv6()
                   ? "%s releases it automatically within a minute; check again"
                   : "no action is needed while other blocks are free: %s will use it when its other block is"
                       + " full");

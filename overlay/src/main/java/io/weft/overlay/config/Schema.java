@@ -108,11 +108,10 @@ final class Schema {
               new Pairs(RecordLimits.MAX_HOST_LABELS, RecordLimits.MAX_HOST_LABEL_BYTES),
               List.of(),
               "Labels of this host, such as its region."),
-          // Top level, because older builds refuse unknown environment variables of a section.
           number(
               "maxFeatureLevel",
               Integer.toString(FeatureLevel.SUPPORTED),
-              FeatureLevel.BASE,
+              FeatureLevel.OLDEST,
               FeatureLevel.SUPPORTED,
               "Highest feature level that this host advertises. Set it to the cluster's current level to keep a rollback possible during an upgrade."),
           number(

@@ -7,7 +7,6 @@ import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.leases.LeaseCommands;
@@ -135,10 +134,8 @@ final class Allocator {
    * cannot be assigned.
    */
   private boolean isLeasable(Network network, IpAddress wanted) {
-    return host.registry().supports(Capability.RANGE_RETURNS)
-        && Stream.of(network.subnet(), network.subnet6())
-            .anyMatch(
-                s -> s != null && s.contains(wanted) && !LocalAddresses.isNeverGiven(s, wanted));
+    return Stream.of(network.subnet(), network.subnet6())
+        .anyMatch(s -> s != null && s.contains(wanted) && !LocalAddresses.isNeverGiven(s, wanted));
   }
 
   /**

@@ -224,13 +224,7 @@ public final class EndpointController implements LifecycleView {
 
   @Override
   public MetadataBudget.Share labelBudget() {
-    return new MetadataBudget.Share(
-        MetadataBudget.share(table.size(), sharesLabels()), table.quota().labelLimits());
-  }
-
-  /** Whether records may refer to shared label sets. */
-  public boolean sharesLabels() {
-    return table.quota().sharesLabels();
+    return new MetadataBudget.Share(MetadataBudget.share(table.size()));
   }
 
   /** The published endpoints' records. */

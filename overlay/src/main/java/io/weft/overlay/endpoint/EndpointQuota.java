@@ -5,7 +5,6 @@ import io.weft.overlay.records.GossipUsage;
 import io.weft.overlay.records.LabelLimits;
 import io.weft.overlay.records.RecordCodec;
 import io.weft.overlay.records.RecordLimits;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.request.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -17,32 +16,12 @@ final class EndpointQuota {
    */
   private static final int MAX_STORED_BYTES = 8 << 20;
 
-  private final EndpointHost host;
   private final GossipUsage usage = new GossipUsage();
   private int count;
-
-  EndpointQuota(EndpointHost host) {
-    this.host = host;
-  }
 
   void replace(@Nullable EndpointRecord before, @Nullable EndpointRecord after) {
     usage.replace(before, after);
     count += (after == null ? 0 : 1) - (before == null ? 0 : 1);
-  }
-
-  /**
-   * Whether records may refer to shared label sets. Usage far above the level 1 limit proves level
-   * 2, even if the replica has been lost.
-   */
-  boolean sharesLabels() {
-    return host.registry().supports(Capability.LABEL_SETS)
-        || usage.bytes(false) > RecordLimits.MAX_ENDPOINTS_BYTES;
-  }
-
-  LabelLimits labelLimits() {
-    return host.registry().supports(Capability.LARGE_LABELS)
-        ? LabelLimits.LARGE
-        : LabelLimits.BASIC;
   }
 
   /** Why there is no room for another endpoint, or null. */
@@ -57,36 +36,32 @@ final class EndpointQuota {
 
   /** Why there is no room for a new or changed record, or null. */
   @Nullable Refusal checkSize(@Nullable EndpointRecord before, EndpointRecord after) {
-    LabelLimits limits = labelLimits();
+    LabelLimits limits = LabelLimits.LARGE;
     int recordBytes = RecordCodec.encode(after).length;
     if (recordBytes > limits.recordBytes() || !limits.allows(after.labels())) {
       return new Refusal(
           Refusal.Kind.INVALID,
-          "an endpoint has at most %d labels, %d characters in a key, %d in a value and %d bytes in all; give it shorter or fewer labels%s"
+          "an endpoint has at most %d labels, %d characters in a key, %d in a value and %d bytes in all; give it shorter or fewer labels"
               .formatted(
                   limits.count(),
                   RecordLimits.MAX_TEXT,
                   limits.valueChars(),
-                  limits.recordBytes(),
-                  limits.equals(LabelLimits.LARGE)
-                      ? ""
-                      : ", or upgrade every host (feature level 4)"));
+                  limits.recordBytes()));
     }
-    boolean shared = sharesLabels();
+
     usage.replace(before, after);
-    int bytes = usage.bytes(shared);
-    int storedBytes = usage.bytes(false);
+    int bytes = usage.gossipBytes();
+    int storedBytes = usage.storedBytes();
     usage.replace(after, before);
     boolean large = recordBytes > LabelLimits.BASIC.recordBytes();
-    if (large && storedBytes > Math.max(MAX_STORED_BYTES, usage.bytes(false))) {
+    if (large && storedBytes > Math.max(MAX_STORED_BYTES, usage.storedBytes())) {
       return new Refusal(
           Refusal.Kind.REFUSED,
           "the labels of this host's endpoints would exceed %d bytes; shorten them, or use another host"
               .formatted(MAX_STORED_BYTES));
     }
-    int limit =
-        shared ? RecordLimits.MAX_ENDPOINTS_BYTES : RecordLimits.MAX_ENDPOINTS_BYTES_LEVEL_1;
-    if (large && bytes > usage.bytes(shared)) {
+    int limit = RecordLimits.MAX_ENDPOINTS_BYTES;
+    if (large && bytes > usage.gossipBytes()) {
       limit -= limit / 4; // a few large records must not keep other containers from starting
     }
     if (bytes <= limit) {
@@ -94,11 +69,7 @@ final class EndpointQuota {
     }
     return new Refusal(
         Refusal.Kind.REFUSED,
-        "with this one the %d endpoints of this host would take %d bytes of gossip, at most %d: detach some, or give them shorter names and fewer labels%s"
-            .formatted(
-                before == null ? count + 1 : count,
-                bytes,
-                limit,
-                shared ? "" : "; the limit rises once every host is upgraded (feature level 2)"));
+        "with this one the %d endpoints of this host would take %d bytes of gossip, at most %d: detach some, or give them shorter names and fewer labels"
+            .formatted(before == null ? count + 1 : count, bytes, limit));
   }
 }

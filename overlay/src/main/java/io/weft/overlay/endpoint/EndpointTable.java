@@ -46,7 +46,7 @@ final class EndpointTable {
   EndpointTable(EndpointHost host, LocalState stored, AddressRing ring, Detachments detachments) {
     this.host = host;
     this.ring = ring;
-    this.quota = new EndpointQuota(host);
+    this.quota = new EndpointQuota();
     this.detachments = detachments;
     this.releaseAsked = stored.releaseAsked();
     this.returns = stored.returns();

@@ -1,7 +1,6 @@
 package io.weft.overlay.endpoint;
 
 import io.weft.overlay.records.GatewayRole;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.request.Refusal;
@@ -51,10 +50,7 @@ final class GatewayLifecycle {
     Refusal outside = ScopeCheck.gateway(host, request.change().apply(GatewayRole.UNUSED));
     if (outside != null) {
       reply.refused(outside);
-    } else if (!host.registry().supports(Capability.GATEWAYS)) {
-      reply.refused(
-          new Refusal(
-              Refusal.Kind.REFUSED, "routing requires feature level 2; upgrade every host first"));
+
     } else if (network.kind() != NetworkKind.OVERLAY) {
       reply.refused(
           new Refusal(

@@ -75,7 +75,7 @@ final class Lifecycle {
       return;
     }
     EndpointRecord record = merged(parts, request.mac(), request.options());
-    Refusal refusal = AllowedAddresses.check(request.options().allowedAddresses(), host.registry());
+    Refusal refusal = AllowedAddresses.check(request.options().allowedAddresses());
     refusal = refusal != null ? refusal : ScopeCheck.mac(host, record);
     if (refusal != null) {
       request.reply().refused(refusal);

@@ -28,9 +28,7 @@ public final class MetadataBudget {
    * The size budget for a {@link LabelGroup}, in shares. It can be larger because few containers
    * have a group, and their replicas share it.
    */
-  private static final int GROUP_SHARES = 3;
-
-  private static final int LARGE_GROUP_SHARES = 32;
+  private static final int GROUP_SHARES = 32;
 
   /** Replaces a long value of which policies need only know that it exists. */
   private static final String OMITTED = "(omitted)";
@@ -43,25 +41,15 @@ public final class MetadataBudget {
           "(org\\.opencontainers|org\\.label-schema)\\..*|com\\.docker\\.compose\\.(?!(project|service)$).*");
 
   /** One endpoint's budget for metadata besides the {@link #required} labels. */
-  public record Share(int optionalBytes, LabelLimits limits) {
-    int groupBytes() {
-      return optionalBytes * (limits.equals(LabelLimits.LARGE) ? LARGE_GROUP_SHARES : GROUP_SHARES);
-    }
-  }
+  public record Share(int optionalBytes) {}
 
   private MetadataBudget() {}
 
   /**
    * Bytes of optional labels for each of this many endpoints; a power of two, so it rarely changes.
    */
-  public static int share(int endpoints, boolean sharesLabels) {
-    if (sharesLabels) {
-      return MAX_SHARE_BYTES / (endpoints > RecordLimits.MAX_ENDPOINTS / 2 ? 2 : 1);
-    }
-    return Integer.highestOneBit(
-        Math.min(
-            MAX_SHARE_BYTES,
-            RecordLimits.MAX_ENDPOINTS_BYTES_LEVEL_1 / 4 / Math.max(1, endpoints)));
+  public static int share(int endpoints) {
+    return MAX_SHARE_BYTES / (endpoints > RecordLimits.MAX_ENDPOINTS / 2 ? 2 : 1);
   }
 
   /**
@@ -70,9 +58,7 @@ public final class MetadataBudget {
    */
   public static int spareBytes(Map<String, String> published, int endpointsOfHost) {
     int used = published.entrySet().stream().mapToInt(l -> bytes(l.getKey() + l.getValue())).sum();
-    return published.size() >= LabelLimits.BASIC.count()
-        ? 0
-        : Math.min(share(endpointsOfHost, true), share(endpointsOfHost, false)) - used;
+    return published.size() >= LabelLimits.BASIC.count() ? 0 : share(endpointsOfHost) - used;
   }
 
   /** The room that a label needs to be published while nothing selects it. */
@@ -100,7 +86,7 @@ public final class MetadataBudget {
                 l ->
                     !labels.containsKey(l.getKey())
                         && !LabelGroup.includes(l.getKey())
-                        && share.limits.allows(l.getKey(), l.getValue())
+                        && LabelLimits.LARGE.allows(l.getKey(), l.getValue())
                         && !BOILERPLATE.matcher(l.getKey()).matches())
             .sorted(
                 Comparator.comparing(
@@ -111,11 +97,11 @@ public final class MetadataBudget {
     int left = share.optionalBytes;
     for (Map.Entry<String, String> label : optional) {
       left -= bytes(label.getKey() + label.getValue());
-      if (left >= 0 && labels.size() < share.limits.count()) {
+      if (left >= 0 && labels.size() < LabelLimits.LARGE.count()) {
         labels.put(label.getKey(), label.getValue());
       }
     }
-    if (share.optionalBytes > 0 && labels.size() < share.limits.count()) {
+    if (share.optionalBytes > 0 && labels.size() < LabelLimits.LARGE.count()) {
       keepOneInvalid(labels, full.labels());
     }
     return new Metadata(
@@ -129,10 +115,10 @@ public final class MetadataBudget {
             .toList());
   }
 
-  /** Trims metadata to the basic limits, where only policies select labels. */
+  /** Trims metadata where only policies select labels. */
   public static Metadata fit(
       String id, Metadata full, NetworkPolicies policies, int optionalBytes) {
-    return fit(id, full, policies, List.of(), new Share(optionalBytes, LabelLimits.BASIC));
+    return fit(id, full, policies, List.of(), new Share(optionalBytes));
   }
 
   /**
@@ -168,7 +154,7 @@ public final class MetadataBudget {
     }
   }
 
-  /** The value, or a placeholder if some hosts would refuse its length. */
+  /** The value, or a placeholder if it is long. */
   public static String bounded(String value) {
     return value.length() > RecordLimits.MAX_TEXT ? OMITTED : value;
   }
@@ -193,13 +179,13 @@ public final class MetadataBudget {
 
   private static void addGroups(
       Map<String, String> kept, SortedMap<String, String> all, Share share) {
-    int left = share.groupBytes();
+    int left = share.optionalBytes * GROUP_SHARES;
     for (LabelGroup group : LabelGroup.values()) {
       Map<String, String> labels = group.withContext(all);
       int size = labels.entrySet().stream().mapToInt(l -> bytes(l.getKey() + l.getValue())).sum();
       if (size <= left
-          && kept.size() + labels.size() + LabelGroup.values().length <= share.limits.count()
-          && share.limits.allows(labels)) {
+          && kept.size() + labels.size() + LabelGroup.values().length <= LabelLimits.LARGE.count()
+          && LabelLimits.LARGE.allows(labels)) {
         kept.putAll(labels);
         left -= size;
       } else if (!labels.isEmpty()) {

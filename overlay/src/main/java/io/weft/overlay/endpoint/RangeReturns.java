@@ -3,7 +3,6 @@ package io.weft.overlay.endpoint;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.ipam.SpareRanges;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
@@ -54,7 +53,7 @@ public final class RangeReturns {
   }
 
   private List<IpPrefix> returnable(Network network, boolean ipv6) {
-    return !host.registry().supports(Capability.RANGE_RETURNS) || !network.splitsBlocks(ipv6)
+    return !network.splitsBlocks(ipv6)
         ? List.of()
         : usable(network).stream().filter(b -> b.isIpv6() == ipv6 && !network.reserves(b)).toList();
   }

@@ -7,7 +7,6 @@ import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -32,8 +31,8 @@ public final class AttachReadiness {
 
   /** Why an attach would fail even with a free address. */
   public static Optional<String> fault(EndpointQueries core, Network network) {
-    if (network.kind() == NetworkKind.POOL || !core.registry().supports(Capability.GATEWAYS)) {
-      return Optional.of("the plugin needs an overlay network and feature level 2");
+    if (network.kind() == NetworkKind.POOL) {
+      return Optional.of("the plugin needs an overlay network");
     }
     return core.problems().stream()
         .filter(problem -> BLOCKING.contains(problem.code()))

@@ -2,7 +2,6 @@ package io.weft.overlay.labels;
 
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.records.LabelGroup;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.RegistryView;
@@ -242,15 +241,7 @@ public final class LabelServices {
     if (!options.isEmpty() && !options.containsKey("ports")) {
       throw new IllegalArgumentException("weft.service.ports is missing; add one such as 80:8080");
     }
-    if (options.containsKey("split") && !registry.supports(Capability.SERVICE_SPLITS)) {
-      throw new IllegalArgumentException(
-          "weft.service.split needs feature level 5, so this container gets a full replica's traffic; upgrade all hosts");
-    }
-    if (options.containsKey("max-connections")
-        && !registry.supports(Capability.CONNECTION_LIMITS)) {
-      throw new IllegalArgumentException(
-          "weft.service.max-connections needs feature level 6; upgrade all hosts");
-    }
+
     if (!options.isEmpty() && defaultSplit != null) {
       options.putIfAbsent("split", defaultSplit.toString());
     }

@@ -257,9 +257,7 @@ public final class Rollout {
     int batchBytes = 0;
     for (Step step : steps) {
       RegistryCommand command =
-          step.command() instanceof CreateNetwork create
-              ? complete.apply(create).forLevel(copy.featureLevel())
-              : step.command();
+          step.command() instanceof CreateNetwork create ? complete.apply(create) : step.command();
       RegistryCommand trial = step.batched() ? new Batch(owner, List.of(command)) : command;
       int bytes = encode(trial).length;
       if (!batch.isEmpty()

@@ -20,10 +20,10 @@ public final class EndpointWriter {
   }
 
   /** Adds or replaces an endpoint. Only hosts at feature level 2 understand shared labels. */
-  public void publish(EndpointRecord endpoint, boolean shareLabels) {
+  public void publish(EndpointRecord endpoint) {
     String former = labelSetOf.remove(endpoint.id());
     byte[] value =
-        shareLabels && !endpoint.labels().isEmpty()
+        !endpoint.labels().isEmpty()
             ? RecordCodec.withoutLabels(endpoint)
                 .setLabelSet(acquire(endpoint))
                 .build()

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Running totals of the gossip bytes that a host's endpoints take, in both encodings. */
+/** Running totals of the bytes that a host's endpoints take. */
 public final class GossipUsage {
   /** The key of a label set, with its tag and length. */
   private static final int REFERENCE_BYTES = LabelSets.KEY_BYTES + 2;
@@ -24,9 +24,14 @@ public final class GossipUsage {
     }
   }
 
-  /** The total, with each label set counted once or with each of its endpoints. */
-  public int bytes(boolean shareLabels) {
-    return shareLabels ? sharedBytes : inlineBytes;
+  /** The total with each label set counted once, as gossip carries it. */
+  public int gossipBytes() {
+    return sharedBytes;
+  }
+
+  /** The total with each endpoint's labels counted again. */
+  public int storedBytes() {
+    return inlineBytes;
   }
 
   private void count(@Nullable EndpointRecord endpoint, int sign) {

@@ -4,7 +4,7 @@ import java.util.Map;
 
 /** How large an endpoint's labels may be. Receivers drop an endpoint that exceeds their limits. */
 public record LabelLimits(int count, int valueChars, int recordBytes) {
-  /** The limits that hosts below feature level 4 accept. */
+  /** The limits of an ordinary endpoint. A host has less room for those that exceed them. */
   public static final LabelLimits BASIC =
       new LabelLimits(
           RecordLimits.MAX_LABELS, RecordLimits.MAX_TEXT, RecordLimits.MAX_RECORD_BYTES);

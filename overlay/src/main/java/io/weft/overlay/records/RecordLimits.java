@@ -1,7 +1,5 @@
 package io.weft.overlay.records;
 
-import io.weft.gossip.core.OwnerQuota;
-
 /** Limits on a host's gossip records. */
 public final class RecordLimits {
   public static final int MAX_RECORD_BYTES = 8192;
@@ -42,12 +40,6 @@ public final class RecordLimits {
 
   /** Gossip bytes of a host's endpoints and label sets: a quarter of what receivers hold. */
   public static final int MAX_ENDPOINTS_BYTES = 1_024 * 1_024;
-
-  /**
-   * The equivalent of {@link #MAX_ENDPOINTS_BYTES} at feature level 1, where each record carries
-   * its labels and peers replan in full.
-   */
-  public static final int MAX_ENDPOINTS_BYTES_LEVEL_1 = OwnerQuota.MAX_BYTES - 7 * 1_024;
 
   private RecordLimits() {}
 }

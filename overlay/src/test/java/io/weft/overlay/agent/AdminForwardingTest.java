@@ -117,13 +117,8 @@ class AdminForwardingTest {
   }
 
   @Test
-  void olderAndUnreachableVotersAreNamed() {
-    world.featureLevel = 5;
-    world.founded();
-    world.featureLevel = 6;
-    world.joined(2, 1);
-    world.run(5_000);
-    assertThat(rotate(2).refusal().message()).contains("finish the upgrade", "one of host-1");
+  void unreachableVotersAreNamed() {
+    world.grown(2).run(5_000);
     world.get(1).crash();
     world.run(30_000);
     assertThat(rotate(2).refusal().message()).contains("nothing was changed", "host-1");

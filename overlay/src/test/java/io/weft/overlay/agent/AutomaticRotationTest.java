@@ -3,14 +3,14 @@ package io.weft.overlay.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.security.identity.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Expiry and revocation replace certificates and keys without an operator. */
 class AutomaticRotationTest {
@@ -85,22 +85,20 @@ class AutomaticRotationTest {
   }
 
   @Test
-  void anUpgradeWarnsOfARotationThatItInterrupted() {
-    world.featureLevel = 1;
-    SimHost voter = world.grown(2).get(1);
-    revoke(2);
-    voter.crash();
-    voter.featureLevel = 2;
+  void anUpgradeWarnsOfARevocationThatLevel1DidNotTrack() {
+    SimHost voter = world.foundedAt(1).get(1);
+    NodeId former = HostWorld.identity(2).id();
+    world.commit(1, new HostCommands.RegisterHost(former, "host-2"));
+    world.commit(1, new HostCommands.RevokeHost(former));
+    voter.featureLevel = FeatureLevel.SUPPORTED;
     voter.restart();
-    world.until("the level is raised", () -> voter.registry().featureLevel() == 2);
+    world.until("the level is raised", () -> voter.registry().featureLevel() == voter.featureLevel);
     world.run(20_000);
     assertThat(voter.problems()).contains("rotation-pending");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void revokingAVoterRotatesTheCaOnceAllHostsAreBack(int level) {
-    world.featureLevel = level;
+  @Test
+  void revokingAVoterRotatesTheCaOnceAllHostsAreBack() {
     world.grown(4).run(5_000);
     world.get(4).crash();
     world.run(15_000);

@@ -41,20 +41,11 @@ final class DiscoveryTest {
   }
 
   @Test
-  void longLabelsWaitUntilEveryHostAcceptsThem() {
-    world.featureLevel = 3;
+  void longLabelsReachOtherHosts() {
     grow(2);
     String users = "u".repeat(16_384);
     SortedMap<String, String> labels = labels(USERS + users);
-    upgrade(2);
-    assertThat(world.await(world.attaching(2, order("direct", labels))).refusal().message())
-        .contains("255 in a value", "feature level 4");
-    attach(2, "early", fit(labels));
-    assertThat(traefik(Map.of()).document()).isEqualTo(Map.of());
-    assertThat(traefik(Map.of()).rejections()).singleElement().asString().contains("too large");
 
-    upgrade(1);
-    world.until("level 4", () -> world.get(2).registry().featureLevel() == 4);
     attach(2, "late", fit(labels));
     assertThat(traefik(Map.of()).document().toString()).contains(users);
   }
@@ -136,13 +127,6 @@ final class DiscoveryTest {
   private void grow(int hosts) {
     world.grown(hosts).submit(1, NetworkCommands.CreateNetwork.named("blue"));
     world.run(5_000);
-  }
-
-  private void upgrade(int number) {
-    world.get(number).crash();
-    world.get(number).featureLevel = 4;
-    world.get(number).restart();
-    world.run(8_000);
   }
 
   private static SortedMap<String, String> labels(String setting) {

@@ -6,7 +6,6 @@ import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -89,34 +88,17 @@ class EndpointDensityTest {
                 && world.get(2).reachable().size() == count);
   }
 
-  private void restartAtLevel2(int number) {
-    SimHost host = world.get(number);
-    host.crash();
-    host.featureLevel = 2;
-    host.restart();
-    world.run(8_000);
-  }
-
   @Test
-  void aHostFillsUpToTheLimitOnceTheClusterIsUpgraded() {
-    world.featureLevel = 1;
+  void aHostFillsUpToTheLimit() {
     world.grown(2);
     world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
-    restartAtLevel2(1);
     world.attached(2, "blue");
-    List<Answer<LocalEndpoint>> answers = IntStream.range(0, 100).mapToObj(this::attach).toList();
-    answers.forEach(world::await);
-    assertThat(answers.getLast().refusal().message()).contains("at most 58368", "feature level 2");
-    int atLevel1 = world.get(1).core().localEndpoints().size();
-    awaitPeer(atLevel1);
-
-    restartAtLevel2(2);
-    world.until("level 2", () -> world.get(1).registry().featureLevel() == 2);
-    attachAll(atLevel1, 1_022);
+    attachAll(0, 1_022);
     assertThat(world.await(attach(1_022)).refusal().message()).contains("limit of 1022 endpoints");
     awaitPeer(1_022);
 
-    restartAtLevel2(1);
+    world.get(1).restart();
+    world.run(8_000);
     world.await(world.detaching(1, "storefront-checkout-5")).granted();
     attachAll(1_022, 1_023);
     awaitPeer(1_022);

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * At level 3, where gossip proves no sender, a worker's claims about other members cost no link and
- * no vote (INV-SEC-6).
+ * False claims about other members cost no link and no vote. They come from an admin, since gossip
+ * believes no such claim of a worker.
  */
 @Tag("ci")
 class ForgedMembershipTest {
@@ -50,19 +50,19 @@ class ForgedMembershipTest {
   private SimHost leader;
   private SimHost voter;
   private SimHost spare;
-  private SimHost worker;
+  private SimHost forger;
   private long forgeries;
 
   @BeforeEach
   void start(@TempDir Path directory) {
     world = new HostWorld(7, directory);
-    world.featureLevel = 3;
+
     world.grown(3);
     world.until("three admins vote", () -> world.voters().size() == 3);
     leader = world.get(1);
     voter = world.get(2);
     spare = world.joined(4, 1);
-    worker = world.joined(5, 1, Grant.WORKER);
+    forger = world.get(3);
     world.submit(
         1, new VoterCommands.SetVoterPolicy(new VoterPolicy(0, REPLACE_MILLIS, List.of())));
     world.run(3_000);
@@ -79,15 +79,15 @@ class ForgedMembershipTest {
 
   /** Sends every host a datagram in the subject's name. */
   private void forge(MemberItem item) {
-    var keys = new GossipKeyring(Keys.CLUSTER, item.id(), ++forgeries, worker.savedKeys);
+    var keys = new GossipKeyring(Keys.CLUSTER, item.id(), ++forgeries, forger.savedKeys);
     byte[] message =
         new GossipCodec().encode(new Envelope(item, new Body.News(), List.of(), List.of()));
-    world.live().forEach(to -> world.network.datagram(worker, to.address, keys.seal(message)));
+    world.live().forEach(to -> world.network.datagram(forger, to.address, keys.seal(message)));
   }
 
   private void tellLeader(List<MemberItem> claims) {
     world.network.sendBetween(
-        worker,
+        forger.isRunning() ? forger : spare,
         leader,
         Channel.GOSSIP,
         new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of())));
@@ -95,7 +95,7 @@ class ForgedMembershipTest {
 
   /** Uses up each new generation that the host's rate limit allows, so that it refutes nothing. */
   private void keepBusy(SimHost host) {
-    var keys = new GossipKeyring(Keys.CLUSTER, worker.id, ++forgeries, worker.savedKeys);
+    var keys = new GossipKeyring(Keys.CLUSTER, forger.id, ++forgeries, forger.savedKeys);
     Runnable claim =
         () -> {
           if (host.isRunning()) {
@@ -105,7 +105,7 @@ class ForgedMembershipTest {
                     .toList();
             byte[] message =
                 new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of()));
-            host.put(new HostInput.Datagram(worker.address, keys.seal(message)));
+            host.put(new HostInput.Datagram(forger.address, keys.seal(message)));
           }
         };
     claim.run();
@@ -177,8 +177,8 @@ class ForgedMembershipTest {
     var higher = List.of(elsewhere(self, MemberState.FAILED, generation + GENERATION_JUMP));
     byte[] message =
         new GossipCodec().encode(new Envelope(null, new Body.News(), higher, List.of()));
-    var keys = new GossipKeyring(Keys.CLUSTER, worker.id, ++forgeries, worker.savedKeys);
-    world.network.datagram(worker, voter.address, keys.seal(message));
+    var keys = new GossipKeyring(Keys.CLUSTER, forger.id, ++forgeries, forger.savedKeys);
+    world.network.datagram(forger, voter.address, keys.seal(message));
     world.until(
         "it outbids that", () -> voter.core().self().generation() > higher.getFirst().generation());
 
@@ -190,6 +190,7 @@ class ForgedMembershipTest {
 
   @Test
   void inventedMembersAreCappedAndForgottenWhileARealHostJoins() {
+    world.joined(5, 1, Grant.WORKER);
     tellLeader(invented(16_384));
     world.run(2_000);
     assertThat(leader.core().members().size()).isEqualTo(5 + 64);
@@ -207,6 +208,7 @@ class ForgedMembershipTest {
 
   @Test
   void aHostWithoutAQuorumHasRoomForTheJoinsThatItMissed() {
+    world.joined(5, 1, Grant.WORKER);
     voter.crash();
     world.get(3).crash();
     world.until("the quorum is lost", () -> !leader.core().registryInReach());
@@ -299,7 +301,7 @@ class ForgedMembershipTest {
     NodeId twin = new NodeId(voter.id.hex().substring(0, 16) + "6".repeat(48));
     var claim = new MemberItem(twin, "twin", NOWHERE, MemberState.ALIVE, 0, 1, null);
     tellLeader(List.of(claim));
-    world.until("it is a member", () -> leader.core().members().size() == 6);
+    world.until("it is a member", () -> leader.core().members().size() == 5);
 
     assertThat(leader.core().reachability(voter.id).address()).isEqualTo(voter.address);
   }

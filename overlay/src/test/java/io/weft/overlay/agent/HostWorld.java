@@ -16,6 +16,7 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.hosts.TokenCommands;
+import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.CertificateRequest;
@@ -24,6 +25,7 @@ import io.weft.security.identity.NodeIdentity;
 import io.weft.security.identity.Pem;
 import io.weft.security.keyring.KeyringFile;
 import io.weft.security.token.JoinToken;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -85,6 +87,23 @@ final class HostWorld {
     host.start();
     until("the cluster is created", () -> get(1).core().registry().created());
     return this;
+  }
+
+  /** One host whose registry is as a release of this level created it. It runs at that level. */
+  HostWorld foundedAt(int level) {
+    featureLevel = level;
+    founded();
+    featureLevel = FeatureLevel.SUPPORTED;
+    return this;
+  }
+
+  /** Commits a command on a voter, bypassing the checks of its agent. */
+  void commit(int voter, RegistryCommand command) {
+    SimHost host = get(voter);
+    long index = host.core().registryIndex();
+    byte[] key = ByteBuffer.allocate(16).putLong(index).array();
+    new ModelEffects(host, host.core()).engineSubmit(-1, RegistryCodec.encode(key, index, command));
+    until("it is applied", () -> host.core().registryIndex() > index);
   }
 
   /** A cluster of hosts 1 to n; with three or more it has three voters. */

@@ -15,8 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class NetworkUseTest {
   private final HostWorld world;
@@ -30,10 +28,9 @@ final class NetworkUseTest {
     world.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void aSilentLeaseHolderMayUseTheNetwork(int level) {
-    start(level, NetworkKind.OVERLAY);
+  @Test
+  void aSilentLeaseHolderMayUseTheNetwork() {
+    start(NetworkKind.OVERLAY);
     world.submit(1, CreateNetwork.named("empty"));
     LocalEndpoint endpoint = world.attached(3, "blue");
     world.get(3).crash();
@@ -53,10 +50,9 @@ final class NetworkUseTest {
     assertThat(check("blue", false).granted()).isEqualTo("blue");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {3, 4})
-  void anotherHostsPoolAddressCountsThoughGossipOmitsIt(int level) {
-    start(level, NetworkKind.POOL);
+  @Test
+  void anotherHostsPoolAddressCountsThoughGossipOmitsIt() {
+    start(NetworkKind.POOL);
     String id = "ab".repeat(16);
     Answer<LocalEndpoint> address = new Answer<>();
     world
@@ -74,12 +70,12 @@ final class NetworkUseTest {
                     Metadata.anonymous(id),
                     address)));
     world.await(address).granted();
-    assertRefused(false, level == 4 ? "containers on host-3" : "feature level 4");
+    assertRefused(false, "containers on host-3");
   }
 
   @Test
   void aHostThatGossipStillListsAsAliveMustRespond() {
-    start(4, NetworkKind.OVERLAY);
+    start(NetworkKind.OVERLAY);
     world.await(world.detaching(3, world.attached(3, "blue").record().id())).granted();
     world.run(5_000);
     world.get(3).crash();
@@ -92,11 +88,9 @@ final class NetworkUseTest {
         .startsWith("nothing was changed");
   }
 
-  private void start(int level, NetworkKind kind) {
-    world.featureLevel = level;
+  private void start(NetworkKind kind) {
     world.grown(3).until("three voters", () -> world.voters().size() == 3);
     world.submit(3, CreateNetwork.named("blue").ofKind(kind));
-    world.until("the level", () -> world.get(1).registry().featureLevel() == level);
   }
 
   private Answer<String> check(String network, boolean force) {

@@ -85,25 +85,6 @@ class StandbyTest {
   }
 
   @Test
-  void theSecondHostGetsTheKeyOnlyOnceTheClusterIsUpgraded() {
-    world.featureLevel = 2;
-    world.founded();
-    assertThat(problems()).isEmpty();
-    world.joined(2, 1);
-    assertThat(holders()).containsExactly("host-1");
-    assertThat(problems()).containsExactly("ca-key-single-copy");
-
-    for (SimHost host : world.live()) {
-      host.crash();
-      host.featureLevel = 3;
-      host.restart();
-    }
-    world.until("the level is raised", () -> world.get(1).registry().featureLevel() == 3);
-    assertThat(holders()).containsExactly("host-1", "host-2");
-    assertThat(problems()).isEmpty();
-  }
-
-  @Test
   void revokingTheStandbyRotatesTheCaAndAppointsAnother() {
     world.grown(2);
     oneVoter(List.of());

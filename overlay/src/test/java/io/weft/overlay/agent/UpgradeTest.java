@@ -1,28 +1,29 @@
 package io.weft.overlay.agent;
 
+import static io.weft.overlay.registry.state.FeatureLevel.OLDEST;
+import static io.weft.overlay.registry.state.FeatureLevel.SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.weft.gossip.transport.Channel;
-import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.replication.StateHashCheck;
+import io.weft.overlay.agent.replication.UpgradeBlockers;
 import io.weft.overlay.consensus.ReplicaHaltedException;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.DockerInterfaces;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.hosts.HostCommands;
-import io.weft.overlay.registry.leases.LeaseCommands;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.proto.Snapshot;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.token.JoinToken;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Feature levels and state hashes across hosts, with the real consensus engine. */
 class UpgradeTest {
@@ -60,14 +63,16 @@ class UpgradeTest {
     }
   }
 
-  private void awaitLevel2() {
+  private void awaitLevel(int level) {
     world.until(
-        "all are at level 2",
-        () -> world.live().stream().allMatch(host -> host.registry().featureLevel() == 2));
+        "all are at level " + level,
+        () -> world.live().stream().allMatch(host -> host.registry().featureLevel() == level));
   }
 
-  private String gateError() {
-    return world.await(world.begin(1, INTERNAL)).refusal().message();
+  private String remedy() {
+    assertThat(world.get(1).registry().featureLevel()).isEqualTo(OLDEST);
+    UpgradeBlockers blockers = world.get(1).core().upgradeBlockers(SUPPORTED);
+    return "outdated %s, unreachable %s".formatted(blockers.outdated(), blockers.unreachable());
   }
 
   private static boolean isHello(Channel channel, byte[] bytes) {
@@ -87,15 +92,18 @@ class UpgradeTest {
   @Test
   void aNewClusterStartsAtTheHighestLevelAndRefusesOlderJoiners() {
     world.founded();
-    assertThat(world.get(1).registry().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+    assertThat(world.get(1).registry().featureLevel()).isEqualTo(SUPPORTED);
     JoinToken token = world.token(1, 1);
-    byte[] old = HostWorld.request(3, token).toBuilder().clearFeatureLevel().build().toByteArray();
-    assertThat(world.ask(1, old).getError()).contains("only level 1", "upgrade Weft");
+    var request = HostWorld.request(3, token).toBuilder();
+    assertThat(world.ask(1, request.setFeatureLevel(OLDEST).build().toByteArray()).getError())
+        .contains("only level " + OLDEST, "upgrade Weft on it");
+    assertThat(world.ask(1, request.clearFeatureLevel().build().toByteArray()).getError())
+        .contains("only level 1", "full stop");
     assertThat(world.ask(2, 1, token).getError()).as("the token is still unused").isEmpty();
   }
 
   @Test
-  void aGatedRequestWaitsForTheGenesisEntry() {
+  void aRequestWaitsForTheGenesisEntry() {
     SimHost founder = world.add(1, HostWorld.identity(1));
     founder.founds = true;
     founder.start();
@@ -106,69 +114,88 @@ class UpgradeTest {
   }
 
   @Test
-  void aGatedRequestOnANewHostWaitsForTheRegistryUntilItsTimeout() {
-    world.founded();
-    world.network.filter = (_, _, channel, _) -> channel != Channel.REGISTRY;
-    world.admit(2, world.ask(2, 1, world.token(1, 1)));
-    assertThat(world.await(world.begin(2, INTERNAL)).refusal().message())
-        .contains("nothing was changed", "has not received the registry");
-
-    world.network.filter = (_, _, _, _) -> true;
-    world.get(2).crash();
-    world.get(2).start();
-    assertThat(world.get(2).registry().created()).isFalse();
-    world.submit(2, INTERNAL);
-    assertThat(world.get(1).registry().network("back")).isPresent();
-  }
-
-  @Test
   void theLevelRisesWithTheLastHost() {
-    world.featureLevel = 1;
+    world.featureLevel = OLDEST;
     world.grown(4);
-    restartAt(2, 1, 2);
-    assertThat(gateError()).contains("requires feature level 2").endsWith("on host-3, host-4");
+    restartAt(SUPPORTED, 1, 2);
+    assertThat(remedy()).isEqualTo("outdated [host-3, host-4], unreachable []");
 
     // An upgraded host that is down may come back with the old build.
     world.get(2).crash();
-    restartAt(2, 4, 3);
-    assertThat(gateError()).endsWith("unreachable host-2");
-    restartAt(1, 2);
-    assertThat(gateError()).endsWith("on host-2");
+    restartAt(SUPPORTED, 4, 3);
+    assertThat(remedy()).isEqualTo("outdated [], unreachable [host-2]");
+    restartAt(OLDEST, 2);
+    assertThat(remedy()).isEqualTo("outdated [host-2], unreachable []");
+    world.submit(2, INTERNAL);
+    assertThat(world.live()).allMatch(host -> host.problems().isEmpty());
 
-    restartAt(2, 2);
-    awaitLevel2();
-    world.submit(4, INTERNAL);
-    IpAddress address = IpAddress.parse("10.32.9.9");
-    assertThat(
-            world
-                .await(
-                    world.begin(
-                        4, new LeaseCommands.LeaseBlockAt("back", world.get(1).id, address)))
-                .refusal()
-                .message())
-        .contains("LeaseBlockAt");
-    world.submit(4, new LeaseCommands.LeaseBlockAt("back", world.get(4).id, address));
+    restartAt(SUPPORTED, 2);
+    awaitLevel(SUPPORTED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void anOlderRegistryRisesToTheOldestLevelWithoutItsAbsentHosts(int level) {
+    SimHost voter = world.foundedAt(level).get(1);
+    world.commit(1, CreateNetwork.named("kept"));
+    world.commit(1, new HostCommands.RegisterHost(HostWorld.identity(2).id(), "host-2"));
+    assertThat(voter.problems()).contains("registry-outdated");
+    assertThat(world.await(world.begin(1, CreateNetwork.named("early"))).refusal().message())
+        .contains("nothing was changed", "feature level " + level);
+
+    voter.featureLevel = SUPPORTED;
+    voter.restart();
+    world.submit(1, INTERNAL);
+
+    world.run(5_000);
+    assertThat(remedy()).isEqualTo("outdated [], unreachable [host-2]");
+    assertThat(voter.problems()).doesNotContain("registry-outdated");
+    assertThat(voter.registry().networks())
+        .extracting(Network::name)
+        .containsExactlyInAnyOrder("kept", "back");
+  }
+
+  @Test
+  void aHostBeforeTheLastReleaseIsRefusedWithTheRemedy() {
+    world.featureLevel = OLDEST;
+    SimHost old = world.grown(2).get(2);
+    old.crash();
+    old.featureLevel = OLDEST - 1;
+    old.savedRegistry = null;
+    old.restart();
+    world.run(30_000);
+
+    assertThat(old.registry().created()).isFalse();
+    assertThat(world.get(1).core().problems())
+        .filteredOn(problem -> problem.code().equals("host-outdated"))
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).endsWith("host-2"))
+        .satisfies(problem -> assertThat(problem.remedy()).contains("full stop", "weft down"));
+
+    restartAt(OLDEST, 2);
+    awaitLevel(OLDEST);
+    assertThat(world.get(1).problems()).doesNotContain("host-outdated");
   }
 
   @Test
   void anOldVoterThatReturnsReceivesNothingUntilItIsUpgraded() {
-    world.featureLevel = 1;
+    world.featureLevel = OLDEST;
     world.grown(3);
-    restartAt(2, 1, 2);
+    restartAt(SUPPORTED, 1, 2);
     SimHost old = world.get(3);
     old.crash();
     world.run(20_000);
     world.submit(1, new HostCommands.FenceHost(old.id));
-    awaitLevel2();
+    awaitLevel(SUPPORTED);
     world.submit(1, INTERNAL);
 
     List<Channel> leaked = new ArrayList<>();
     world.network.filter =
-        (from, to, channel, bytes) -> {
+        (_, to, channel, bytes) -> {
           if (to == 3 && !isHello(channel, bytes)) {
             leaked.add(channel);
           }
-          return from != 3 || !isHello(channel, bytes); // a level 1 build sends none
+          return true;
         };
     old.restart();
     world.run(60_000);
@@ -182,7 +209,7 @@ class UpgradeTest {
         .noneMatch(member -> member.id().equals(old.id) && member.present());
 
     world.network.filter = (from, to, channel, bytes) -> true;
-    restartAt(2, 3);
+    restartAt(SUPPORTED, 3);
     world.until("it votes again", () -> world.voters().size() == 3);
     world.attached(3, "back");
   }
@@ -191,7 +218,7 @@ class UpgradeTest {
   void aVoterStopsAtAnEntryOfANewerBuildAlsoAfterARestart() {
     SimHost host = world.founded().get(1);
     long index = host.core().registryIndex();
-    world.begin(1, RaiseFeatureLevel.to(FeatureLevel.SUPPORTED + 1, host.registry()));
+    world.begin(1, RaiseFeatureLevel.to(SUPPORTED + 1, host.registry()));
     world.begin(1, CreateNetwork.named("later"));
     for (int start = 0; start < 2; start++) {
       world.until("the engine stops", () -> host.engineFailure != null);
@@ -207,7 +234,7 @@ class UpgradeTest {
     SimHost host = world.grown(2).get(2);
     HostCore core = host.core();
     long index = core.registryIndex();
-    int newer = FeatureLevel.SUPPORTED + 1;
+    int newer = SUPPORTED + 1;
     byte[] entry = RegistryCodec.encode(new byte[16], RaiseFeatureLevel.to(newer, host.registry()));
     byte[] snapshot =
         Snapshot.parseFrom(host.registry().snapshot()).toBuilder()

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** At level 4 a worker speaks only for itself, and at a limited rate (INV-SEC-6). */
+/** A worker speaks only for itself, and at a limited rate (INV-SEC-6). */
 @Tag("ci")
 class WorkerGossipTest {
   private static final PeerAddress NOWHERE = PeerAddress.parse("0.0.0.66:7940");
@@ -54,9 +54,8 @@ class WorkerGossipTest {
   private SimHost worker;
   private long keyrings;
 
-  private void start(int level) {
+  private void start() {
     world = new HostWorld(7, directory);
-    world.featureLevel = level;
     admin = world.grown(2).get(1);
     victim = world.get(2);
     worker = world.joined(3, 1, Grant.WORKER);
@@ -131,10 +130,9 @@ class WorkerGossipTest {
         .allMatch(m -> m.state() == MemberState.ALIVE);
   }
 
-  @ParameterizedTest
-  @CsvSource({"3, true", "4, false"})
-  void aDatagramInAnotherHostsNameCountsOnlyAtLevel3(int level, boolean believed) {
-    start(level);
+  @Test
+  void aDatagramInAnotherHostsNameIsIgnored() {
+    start();
     var moved =
         new MemberItem(
             victim.id, "moved", NOWHERE, MemberState.ALIVE, 0, victim.generation + 1, null);
@@ -145,12 +143,12 @@ class WorkerGossipTest {
             world.clock.runUntil(
                 () -> admin.core().members().stream().anyMatch(m -> m.address().equals(NOWHERE)),
                 100))
-        .isEqualTo(believed);
+        .isFalse();
   }
 
   @Test
   void forgeriesDoNotAdvanceTheReplayWindow() {
-    start(4);
+    start();
     byte[] sealed = as(victim).seal(message(new Body.News()));
     deliver(worker, sealed);
     deliver(worker, tagged(worker, sealed));
@@ -166,7 +164,7 @@ class WorkerGossipTest {
   @Test
   void claimsOfFailuresRestartsAndMovesChangeNothing() {
     List<MemberState> states = List.of(MemberState.values());
-    start(4);
+    start();
     Member before = victim.core().self();
     for (int i = 0; i < 200; i++) {
       MemberState state = states.get(i % states.size());
@@ -186,7 +184,7 @@ class WorkerGossipTest {
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true"})
   void onlyAnAdminsBatchOfAccusationsMakesASuspect(boolean fromWorker, boolean namesSender) {
-    start(4);
+    start();
     SimHost other = world.joined(4, 1, Grant.ADMIN);
     world.run(3_000);
     SimHost sender = fromWorker ? worker : other;
@@ -210,7 +208,7 @@ class WorkerGossipTest {
 
   @Test
   void claimsToTheHostItselfStartFewGenerations() {
-    start(4);
+    start();
     long before = victim.core().self().generation();
     for (int i = 0; i < 100; i++) {
       tell(victim, item(victim.core().self(), MemberState.LEFT));
@@ -222,7 +220,7 @@ class WorkerGossipTest {
 
   @Test
   void aRestartedHostDoesNotTakeAWorkersWordForAFailure() {
-    start(4);
+    start();
     byte[] claim =
         new GossipCodec()
             .encode(
@@ -245,7 +243,7 @@ class WorkerGossipTest {
 
   @Test
   void inventedMembersNeedASignatureAndAHostWithoutAQuorum() {
-    start(4);
+    start();
     NodeId id = new NodeId("66".repeat(NodeId.BYTES));
     var invented = new MemberItem(id, "invented", NOWHERE, MemberState.ALIVE, 0, 1, null);
     tell(victim, invented, signed(invented, id));
@@ -263,7 +261,7 @@ class WorkerGossipTest {
 
   @Test
   void forgedRefutationsDoNotHideAFailure() {
-    start(4);
+    start();
     world.network.cut(2);
     for (int i = 0; i < 40; i++) {
       tell(admin, item(victim.core().self(), MemberState.ALIVE).alive(victim.generation, 9 + i));
@@ -274,7 +272,7 @@ class WorkerGossipTest {
 
   @Test
   void unsolicitedAcksDoNotHideAFailure() {
-    start(4);
+    start();
     world.network.cut(3);
     world.until("the worker is no longer asked to probe", () -> admin.saw("member-failed"));
     Member before = victim.core().self();
@@ -289,7 +287,7 @@ class WorkerGossipTest {
 
   @Test
   void aFloodIsChargedToItsSender() {
-    start(4);
+    start();
     byte[] update = message(new Body.News());
     for (SimHost sender : List.of(worker, victim)) {
       GossipKeyring keys = as(sender);
@@ -309,7 +307,7 @@ class WorkerGossipTest {
 
   @Test
   void forgedRecordsInDatagramsAreChargedToTheirSender() {
-    start(4);
+    start();
     var item = new RecordItem("forged", 1_000, new byte[1], new byte[RecordSigner.SIGNATURE_BYTES]);
     var delta =
         new OwnerDelta(victim.id, victim.generation, 1, 1_000, 0, null, List.of(item), null);
@@ -332,7 +330,7 @@ class WorkerGossipTest {
 
   @Test
   void spoofingAnAddressSpendsNoRelayBudget() {
-    start(4);
+    start();
     var packet =
         RelayPacket.newBuilder()
             .setType(RelayPacket.PacketType.GOSSIP)
@@ -395,7 +393,7 @@ class WorkerGossipTest {
   @ParameterizedTest
   @EnumSource
   void aWorkerCannotDrainAStarvedHostsBudget(Flood kind) {
-    start(4);
+    start();
     WorkBudget budget = admin.core().budget();
     int ready = 0;
     for (int i = 0; i < 2_000; i++) {
@@ -411,24 +409,8 @@ class WorkerGossipTest {
     assertThat(ready).as("how often it could have dialled an admin").isGreaterThan(1_800);
   }
 
-  @Test
-  void theLevelRisesWithoutASuspicionAlthoughOneHostMissesIt() {
-    start(3);
-    for (SimHost host : List.of(admin, victim, worker)) {
-      world.network.filter =
-          (_, to, channel, bytes) -> to != 2 || channel != Channel.REGISTRY || host != worker;
-      host.featureLevel = 4;
-      host.restart();
-      world.until("it is back", () -> agree(world.live()));
-      assertNobodySuspected();
-    }
-    assertThat(world.live())
-        .map(WorkerGossipTest::authenticates)
-        .containsExactly(true, false, true);
-  }
-
   private static boolean authenticates(SimHost host) {
-    return host.core().controller(PeerAccess.class).authenticatesGossip();
+    return host.core().controller(PeerAccess.class).hasWorkers();
   }
 
   @Test
@@ -448,7 +430,7 @@ class WorkerGossipTest {
 
   @Test
   void workersWithoutAdminsDetectAFailureAndARestart() {
-    start(4);
+    start();
     List<SimHost> workers =
         List.of(worker, world.joined(4, 1, Grant.WORKER), world.joined(5, 1, Grant.WORKER));
     world.run(3_000);

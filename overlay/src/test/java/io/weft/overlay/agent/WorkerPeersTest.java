@@ -48,30 +48,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's limits as a peer. The simulator's rogue worker covers forged state. */
 @Tag("ci")
 class WorkerPeersTest {
-  private static final int DATAGRAM_KIB = 32;
-
-  /** For what needs unauthenticated gossip. {@link WorkerGossipTest} covers level 4. */
-  private static final String LEVEL_3 = "level-3";
 
   private HostWorld world;
   private SimHost admin;
   private SimHost worker;
 
   @BeforeEach
-  void start(@TempDir Path directory, TestInfo test) {
+  void start(@TempDir Path directory) {
     world = new HostWorld(7, directory);
-    if (test.getTags().contains(LEVEL_3)) {
-      world.featureLevel = 3;
-    }
+
     world.grown(2);
     admin = world.get(1);
 
@@ -148,24 +140,18 @@ class WorkerPeersTest {
     assertThat(admin.instance.halted()).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  @Tag(LEVEL_3)
-  void forgedSignaturesCostLittleAndBlockNoRecords(boolean onLink) {
+  @Test
+  void forgedSignaturesCostLittleAndBlockNoRecords() {
     SimHost owner = world.get(2);
     var item = new RecordItem("forged", 1_000, new byte[1], new byte[RecordSigner.SIGNATURE_BYTES]);
     var delta = new OwnerDelta(owner.id, owner.generation, 1, 1_000, 0, null, List.of(item), null);
     byte[] forged =
         new GossipCodec().encode(new Envelope(null, new Body.News(), List.of(), List.of(delta)));
-    var impostor = new GossipKeyring(Keys.CLUSTER, owner.id, 99, worker.savedKeys);
+
     owner.put(
         new HostInput.ChangeLabels(new TreeMap<>(Map.of("zone", "b")), List.of(), new Answer<>()));
     for (int i = 0; i < 2_000; i++) {
-      if (onLink) {
-        world.network.sendBetween(worker, admin, Channel.GOSSIP, forged);
-      } else {
-        world.network.datagram(worker, admin.address, impostor.seal(forged));
-      }
+      world.network.sendBetween(worker, admin, Channel.GOSSIP, forged);
       world.run(1);
     }
 
@@ -246,7 +232,6 @@ class WorkerPeersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"LEFT", "FAILED"})
-  @Tag(LEVEL_3)
   void falseClaimsCloseNoLinkOrTunnel(MemberState state) {
     world.joined(4, 1);
     world.until("three admins vote", () -> world.voters().size() == 3);
@@ -335,39 +320,6 @@ class WorkerPeersTest {
     assertThat(admin.registry().wantedVoters()).isEqualTo(voters);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  @Tag(LEVEL_3)
-  void aWorkerCannotUseUpAnotherHostsRelayBudget(boolean inItsName) {
-    SimHost other = world.get(2);
-    AtomicInteger forwarded = new AtomicInteger();
-    world.network.filter =
-        (from, _, channel, _) ->
-            from != 1 || channel != Channel.RELAY || forwarded.incrementAndGet() < 0;
-    int allowed = Budget.RELAYED_DATAGRAMS.burst() / DATAGRAM_KIB;
-
-    relayDatagrams(worker, inItsName ? other : worker, inItsName ? worker : other, allowed + 5);
-    relayDatagrams(other, other, worker, 3);
-    world.run(10);
-
-    assertThat(rejected("RATE_LIMITED")).isEqualTo(5);
-    assertThat(forwarded).hasValue(allowed + 3);
-  }
-
-  private void relayDatagrams(SimHost from, SimHost as, SimHost to, int count) {
-    var packet =
-        RelayPacket.newBuilder()
-            .setType(RelayPacket.PacketType.GOSSIP)
-            .addAllPath(List.of(as.id.prefix(), admin.id.prefix(), to.id.prefix()))
-            .setPayload(ByteString.copyFrom(new byte[DATAGRAM_KIB * 1024 - 100]));
-    byte[] payload =
-        ByteString.copyFromUtf8("WR").concat(packet.build().toByteString()).toByteArray();
-    var keyring = new GossipKeyring(Keys.CLUSTER, as.id, 99 + from.number, from.savedKeys);
-    for (int i = 0; i < count; i++) {
-      admin.put(new HostInput.Datagram(from.address, keyring.seal(payload)));
-    }
-  }
-
   @Test
   void aNatThatOnlyAWorkerReportsMovesNoVoter() {
     world.joined(4, 1);
@@ -393,7 +345,6 @@ class WorkerPeersTest {
   }
 
   @Test
-  @Tag(LEVEL_3)
   void anInventedMemberIsNoVoterAndHasASignatureBudget() {
     SimHost victim = world.get(2);
     NodeId id = new NodeId("66".repeat(NodeId.BYTES));
@@ -411,7 +362,7 @@ class WorkerPeersTest {
     var member =
         new MemberItem(id, "invented", ModelNetwork.address(66), MemberState.ALIVE, 0, 1, null);
     world.network.sendBetween(
-        worker,
+        admin,
         victim,
         Channel.GOSSIP,
         new GossipCodec()

@@ -91,7 +91,7 @@ class MetadataBudgetTest {
             new LabelSelector(new TreeMap<>(Map.of("app", "db"))),
             Map.of("ports", "80", "split", label + "=acme:9,other:1"));
     var service = new Service("db", "blue", IpAddress.parse("10.0.0.9"), null, spec, List.of());
-    var share = new MetadataBudget.Share(0, LabelLimits.BASIC);
+    var share = new MetadataBudget.Share(0);
     assertThat(
             MetadataBudget.fit(
                     ID, noisy("db"), NetworkPolicies.NONE, List.of(LabelUse.of(service)), share)
@@ -105,7 +105,7 @@ class MetadataBudgetTest {
     var selector = new LabelSelector(new TreeMap<>(wanted));
     var identity = new WorkloadIdentity("db", "blue", selector, List.of("h1"), 60_000, null);
     List<LabelUse> uses = LabelUse.all(List.of(), List.of(identity));
-    var share = new MetadataBudget.Share(0, LabelLimits.BASIC);
+    var share = new MetadataBudget.Share(0);
     assertThat(MetadataBudget.fit(ID, noisy("db"), NetworkPolicies.NONE, uses, share).labels())
         .isEqualTo(wanted);
   }
@@ -115,10 +115,10 @@ class MetadataBudgetTest {
     Metadata fit =
         MetadataBudget.fit(ID, noisy("n".repeat(300)), NetworkPolicies.NONE, Integer.MAX_VALUE);
     assertThat(AttachValidator.invalid(ID, fit)).isNull();
-    assertThat(LabelLimits.BASIC.allows(fit.labels())).isTrue();
+    assertThat(LabelLimits.LARGE.allows(fit.labels())).isTrue();
     assertThat(fit.labels())
         .containsEntry("app", "db")
-        .doesNotContainKeys("long", "org.opencontainers.image.vendor");
+        .doesNotContainKey("org.opencontainers.image.vendor");
     assertThat(fit.aliases()).containsExactly("sql");
   }
 
@@ -160,13 +160,10 @@ class MetadataBudgetTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 14, 57, 228, 300, 511, 1_022})
   void labelsLeaveRoomForEveryContainer(int count) {
-    boolean level2 = count > 300;
+
     EndpointRecord record =
         MetadataBudget.fit(
-                ID,
-                noisy("project-service-1"),
-                NetworkPolicies.NONE,
-                MetadataBudget.share(count, level2))
+                ID, noisy("project-service-1"), NetworkPolicies.NONE, MetadataBudget.share(count))
             .applyTo(
                 new EndpointRecord(
                     ID,
@@ -179,8 +176,6 @@ class MetadataBudgetTest {
                     1));
     GossipUsage usage = new GossipUsage();
     usage.replace(null, record);
-    assertThat(count * usage.bytes(level2))
-        .isLessThanOrEqualTo(
-            level2 ? RecordLimits.MAX_ENDPOINTS_BYTES : RecordLimits.MAX_ENDPOINTS_BYTES_LEVEL_1);
+    assertThat(count * usage.gossipBytes()).isLessThanOrEqualTo(RecordLimits.MAX_ENDPOINTS_BYTES);
   }
 }

@@ -10,8 +10,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LabelSetsTest {
   private final Map<String, byte[]> gossip = new TreeMap<>();
@@ -42,9 +40,8 @@ class LabelSetsTest {
         1);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void peersReadWhatWasPublishedAndTheQuotaCountsItExactly(boolean share) {
+  @Test
+  void peersReadWhatWasPublishedAndTheQuotaCountsItExactly() {
     Random random = new Random(1);
     Map<String, EndpointRecord> live = new TreeMap<>();
     GossipUsage usage = new GossipUsage();
@@ -55,17 +52,17 @@ class LabelSetsTest {
         writer.withdraw(endpoint);
       } else {
         usage.replace(live.put(endpoint.id(), endpoint), endpoint);
-        writer.publish(endpoint, share);
+        writer.publish(endpoint);
       }
       long sets =
           live.values().stream()
               .map(EndpointRecord::labels)
-              .filter(l -> share && !l.isEmpty())
+              .filter(l -> !l.isEmpty())
               .distinct()
               .count();
       assertThat(gossip).hasSize(live.size() + (int) sets);
       assertThat(reader.endpoints()).isEqualTo(live);
-      assertThat(usage.bytes(share))
+      assertThat(usage.gossipBytes())
           .isEqualTo(
               gossip.entrySet().stream()
                   .mapToInt(e -> OwnerQuota.bytes(e.getKey(), e.getValue()))
@@ -77,7 +74,7 @@ class LabelSetsTest {
   @Test
   void anEndpointIsNeverShownWithoutItsLabels() {
     EndpointRecord endpoint = endpoint(1, 1);
-    writer.publish(endpoint, true);
+    writer.publish(endpoint);
     String set = LabelSets.key(LabelSets.encode(endpoint.labels()));
     EndpointReader late = new EndpointReader(() -> malformed++);
 

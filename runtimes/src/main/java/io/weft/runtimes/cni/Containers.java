@@ -163,8 +163,7 @@ record Containers(CoreClient calls, DnsService dns, UnpublishedLabels unpublishe
     List<LabelUse> uses = calls.services(ServiceQueries::labelUses);
     MetadataBudget.Share share = calls.endpoints(core -> core.lifecycle().labelBudget());
     var fitting = own.published(configured, policies, uses, share);
-    var required =
-        own.published(configured, policies, uses, new MetadataBudget.Share(0, share.limits()));
+    var required = own.published(configured, policies, uses, new MetadataBudget.Share(0));
     try {
       return order(request, ips, routed, fitting);
     } catch (ApiException e) {

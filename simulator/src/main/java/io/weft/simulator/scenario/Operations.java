@@ -113,9 +113,8 @@ final class Operations {
   }
 
   private void raiseFeatureLevel() {
-    int from = draw.whole(1, FeatureLevel.SUPPORTED - 1);
-    config.put("maxFeatureLevel", Integer.toString(from));
-    String to = Integer.toString(draw.whole(from + 1, FeatureLevel.SUPPORTED));
+    config.put("maxFeatureLevel", Integer.toString(FeatureLevel.OLDEST));
+    String to = Integer.toString(FeatureLevel.SUPPORTED);
     Effect upgrade = new Effect.Upgrade(new TreeMap<>(Map.of("maxFeatureLevel", to)));
     add(at, 0, draw.shuffled(numbers), upgrade);
   }

@@ -125,7 +125,7 @@ final class SwarmSettings {
   }
 
   static boolean allowsRelays(Map<String, String> config) {
-    return get(config, "relay.enabled") == 1 && get(config, "maxFeatureLevel") > 1;
+    return get(config, "relay.enabled") == 1;
   }
 
   /** Whether timers are so short or so long that a run has many times the usual events. */

@@ -18,8 +18,8 @@ final class SwarmWorkers {
 
   static Scenario addTo(Scenario base) {
     Draw draw = new Draw(new RandomStreams(base.seed()).stream("swarm-workers", -1));
-    // Roles need feature level 3.
-    return draw.chance(0.3) && !base.config().containsKey("maxFeatureLevel")
+
+    return draw.chance(0.3)
         ? base.withHosts(base.hosts().stream().map(new SwarmWorkers(base, draw)::assign).toList())
         : base;
   }

@@ -187,7 +187,7 @@ final class EffectsTest {
             1,
             List.of(IpAddress.parse("10.1.0.0").plus(created).toInetAddress()),
             MacAddress.parse("02:00:00:00:00:01"),
-            MetadataBudget.fit(id, metadata, NetworkPolicies.NONE, MetadataBudget.share(1, true))
+            MetadataBudget.fit(id, metadata, NetworkPolicies.NONE, MetadataBudget.share(1))
                 .labels(),
             1);
     endpoints = endpoints.with(new NodeId(id + id), List.of(endpoint));

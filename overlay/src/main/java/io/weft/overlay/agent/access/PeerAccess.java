@@ -6,7 +6,6 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Role;
 import io.weft.security.identity.CertifiedRole;
@@ -109,15 +108,12 @@ public final class PeerAccess implements Controller {
     return replica.view().created() && mayBeWorker(host) && !isWorker(host);
   }
 
-  /** Whether the cluster has workers. Hosts with current replicas agree on this. */
+  /**
+   * Whether the cluster has workers, in which case a gossip datagram has to prove its sender. Hosts
+   * with current replicas agree on this.
+   */
   public boolean hasWorkers() {
-    return (replica.hasWorkers() && replica.view().supports(Capability.ROLES))
-        || newestWorkerIndex > replica.index();
-  }
-
-  /** Whether a gossip datagram has to prove its sender. */
-  public boolean authenticatesGossip() {
-    return hasWorkers() && replica.view().supports(Capability.AUTHENTICATED_GOSSIP);
+    return replica.hasWorkers() || newestWorkerIndex > replica.index();
   }
 
   public PairwiseKeys keys() {
@@ -186,11 +182,7 @@ public final class PeerAccess implements Controller {
 
   /** Like {@link #allows}, for a datagram that any member could have sealed. */
   public boolean allowsUnproven(NodeId sender, boolean fromItsAddress, Budget budget) {
-    return take(unprovenAccount(sender, fromItsAddress), budget);
-  }
-
-  private NodeId unprovenAccount(NodeId sender, boolean fromItsAddress) {
-    return fromItsAddress && replica.view().active(sender) ? sender : context.self;
+    return take(fromItsAddress && replica.view().active(sender) ? sender : context.self, budget);
   }
 
   private boolean take(NodeId account, Budget budget) {
@@ -199,23 +191,6 @@ public final class PeerAccess implements Controller {
       context.reject("RATE_LIMITED");
     }
     return taken;
-  }
-
-  /**
-   * Charges for relaying a datagram; returns false if that is over the limit.
-   *
-   * @param fromItsAddress whether the source address is the claimed sender's
-   */
-  public boolean spendOnDatagram(NodeId sender, boolean fromItsAddress, int kib) {
-    if (!hasWorkers() || authenticatesGossip()) {
-      return spend(sender, Budget.RELAYED_DATAGRAMS, kib);
-    }
-    NodeId account = unprovenAccount(sender, fromItsAddress);
-    if (budgets.take(account, Budget.RELAYED_DATAGRAMS, kib)) {
-      return true;
-    }
-    throttled(isWorker(account) ? account : context.self, Budget.RELAYED_DATAGRAMS);
-    return false;
   }
 
   /**

@@ -4,7 +4,6 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.ipam.LocalAddresses;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
@@ -77,9 +76,8 @@ final class LeaseAttempt {
 
   private void refused(Refusal refusal) {
     RegistryView view = cluster.replica().view();
-    if (refusal.kind() != Refusal.Kind.REFUSED
-        || !view.supports(Capability.RANGE_RETURNS)
-        || view.isRecovering()) {
+    if (refusal.kind() != Refusal.Kind.REFUSED || view.isRecovering()) {
+
       reply.refused(refusal);
       return;
     }

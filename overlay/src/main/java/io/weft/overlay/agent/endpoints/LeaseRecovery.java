@@ -12,7 +12,6 @@ import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryLimits;
@@ -202,10 +201,7 @@ public final class LeaseRecovery implements Controller {
    */
   private boolean maySplit(Network network, IpPrefix range) {
     RegistryView view = replica.view();
-    return view.isRecovering()
-        && view.supports(Capability.RANGE_RETURNS)
-        && network.splitsBlocks(range.isIpv6())
-        && !network.reserves(range);
+    return view.isRecovering() && network.splitsBlocks(range.isIpv6()) && !network.reserves(range);
   }
 
   /** Gives up the endpoints in a lost block, whose holder may reuse the addresses (INV-IPAM-1). */
@@ -270,11 +266,7 @@ public final class LeaseRecovery implements Controller {
       return Optional.of(block);
     }
     return Optional.of(new IpPrefix(ip, ip.bits()))
-        .filter(
-            one ->
-                network.overlaps(one)
-                    && network.splitsBlocks(ip.isIpv6())
-                    && replica.view().supports(Capability.RANGE_RETURNS));
+        .filter(one -> network.overlaps(one) && network.splitsBlocks(ip.isIpv6()));
   }
 
   @Override

@@ -183,7 +183,7 @@ public final class LocalEndpoints implements Controller, EndpointHost {
 
   @Override
   public void publish(EndpointRecord record) {
-    writer.publish(record, lifecycle.sharesLabels());
+    writer.publish(record);
     context.endpointsChanged();
   }
 

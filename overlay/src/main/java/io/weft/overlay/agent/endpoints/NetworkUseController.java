@@ -11,7 +11,6 @@ import io.weft.overlay.agent.rpc.RpcController;
 import io.weft.overlay.endpoint.EndpointController;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.GatewayRole;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -155,7 +154,7 @@ public final class NetworkUseController implements Controller {
                 .formatted(network.name()));
       }
       RegistryView view = cluster.replica().view();
-      boolean canAsk = view.supports(Capability.NETWORK_USE) && view.isAdmin(self);
+      boolean canAsk = view.isAdmin(self);
       for (Host host : possibleUsers(view)) {
         if (cluster.directory().member(host.id()).filter(member -> member.present()).isEmpty()) {
           unknown(host, "its agent is down or unreachable");
@@ -163,7 +162,7 @@ public final class NetworkUseController implements Controller {
           waiting.add(host);
         } else if (network.kind() == NetworkKind.POOL
             || !cluster.directory().hasRecordsOf(host.id())) {
-          unknown(host, "asking it needs an admin and feature level 4");
+          unknown(host, "only an admin can ask it");
         }
       }
       advance();

@@ -11,7 +11,6 @@ import io.weft.overlay.agent.proto.AdminRequest;
 import io.weft.overlay.agent.proto.AdminResponse;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.rpc.RpcController;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.CommandResult.Answer;
 import io.weft.overlay.registry.MalformedRegistryException;
@@ -139,14 +138,13 @@ public final class AdminForwarder implements Controller {
   private void forward(AdminRequest request, @Nullable NodeId target, Reply<Answer> reply) {
     List<NodeId> others =
         cluster.replica().view().wantedVoters().stream().filter(id -> !id.equals(target)).toList();
-    List<NodeId> reachable =
+    NodeId voter =
         others.stream()
             .filter(id -> admin.isReachable(id) && cluster.voters().votes(id))
-            .sorted(Comparator.comparing(id -> !"leader".equals(cluster.voters().roles().get(id))))
-            .toList();
-    NodeId voter = reachable.stream().filter(this::acceptsRequests).findFirst().orElse(null);
+            .min(Comparator.comparing(id -> !"leader".equals(cluster.voters().roles().get(id))))
+            .orElse(null);
     if (voter == null) {
-      reply.refused(noVoter(others, reachable));
+      reply.refused(noVoter(others));
       return;
     }
     Reply<byte[]> response =
@@ -162,26 +160,16 @@ public final class AdminForwarder implements Controller {
         TIMEOUT_MILLIS);
   }
 
-  private boolean acceptsRequests(NodeId voter) {
-    int level = cluster.links().featureLevel(voter).orElse(cluster.replica().view().featureLevel());
-    return Capability.ADMIN_FORWARDING.availableAt(level);
-  }
-
-  private Refusal noVoter(List<NodeId> others, List<NodeId> reachable) {
+  private Refusal noVoter(List<NodeId> others) {
     if (others.isEmpty()) {
       return new Refusal(
           Refusal.Kind.REFUSED,
           "that host is the only voter: select others with 'weft voters set', or see 'weft registry recover --help' if it is lost");
     }
-    return reachable.isEmpty()
-        ? new Refusal(
-            Refusal.Kind.NO_QUORUM,
-            "nothing was changed: no voter can be reached (%s); retry when quorum returns"
-                .formatted(admin.names(others)))
-        : new Refusal(
-            Refusal.Kind.REFUSED,
-            "voters below feature level %d take no forwarded commands: finish the upgrade, or run this on one of %s"
-                .formatted(Capability.ADMIN_FORWARDING.level(), admin.names(reachable)));
+    return new Refusal(
+        Refusal.Kind.NO_QUORUM,
+        "nothing was changed: no voter can be reached (%s); retry when quorum returns"
+            .formatted(admin.names(others)));
   }
 
   private void responded(NodeId voter, AdminRequest request, byte[] payload, Reply<Answer> reply) {

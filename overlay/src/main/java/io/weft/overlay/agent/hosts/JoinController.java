@@ -302,7 +302,7 @@ public final class JoinController implements Controller {
 
   private boolean refuseIfOutdated(JoinRequest request, String from, Consumer<JoinReply> reply) {
     int level = FeatureLevel.decode(request.getFeatureLevel());
-    int required = replica.view().featureLevel();
+    int required = FeatureLevel.requiredOfHosts(replica.view().featureLevel());
     if (level < required) {
       refuse(LinkLevels.tooOld(level, required), from, reply);
     }

@@ -6,7 +6,6 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.replication.ClusterContext;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
@@ -91,8 +90,7 @@ public final class RoleController implements Controller {
    * names the cause.
    */
   private boolean willBeRefused(RegistryView view, NodeId host) {
-    return !view.supports(Capability.ROLES)
-        || !view.isAdmin(context.self)
+    return !view.isAdmin(context.self)
         || view.voterPolicy().pinned().contains(host)
         || view.hosts().stream().map(Host::id).filter(view::isAdmin).allMatch(host::equals);
   }

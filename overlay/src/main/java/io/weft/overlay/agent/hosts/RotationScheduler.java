@@ -1,6 +1,5 @@
 package io.weft.overlay.agent.hosts;
 
-import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
@@ -8,14 +7,10 @@ import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.keys.ExpiryController;
 import io.weft.overlay.agent.replication.ClusterContext;
-import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.RegistryView;
-import io.weft.overlay.registry.RequiredKeys;
 import io.weft.overlay.registry.cluster.ClusterCommands;
-import io.weft.overlay.registry.hosts.HostCommands;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.keyring.GossipKeys;
 import java.util.Objects;
@@ -31,9 +26,6 @@ public final class RotationScheduler implements Controller {
   private final HostAdminController admin;
   private final ExpiryController expiry;
 
-  /** The required key rotations at feature level 1, where the registry cannot record them. */
-  private RequiredKeys local = RequiredKeys.NONE;
-
   private long checkNanos = Long.MIN_VALUE;
   private boolean startingCa;
   private boolean startingGossip;
@@ -46,35 +38,18 @@ public final class RotationScheduler implements Controller {
     this.expiry = expiry;
   }
 
-  @Override
-  public void subscribe(Bus bus) {
-    bus.on(RegistryReplica.Applied.class, this::applied);
-  }
-
-  private void applied(RegistryReplica.Applied applied) {
-    RegistryView view = view();
-    if (applied.command() instanceof HostCommands.RevokeHost
-        && applied.changedHosts()
-        && !view.supports(Capability.REVOCATION_TRACKING)) {
-      local = local.replacing(view.caRotation()).replacing(view.gossipEpochs());
-    } else if (local.caRotation() > 0 && !local.pending(view.caRotation())) {
-      local = RequiredKeys.NONE.replacing(view.gossipEpochs());
-    }
-  }
-
   private RegistryView view() {
     return cluster.replica().view();
   }
 
   /** Whether a CA that a revoked host may know is still trusted. */
   public boolean caPending() {
-    return view().requiredKeys().pending(view().caRotation()) || local.pending(view().caRotation());
+    return view().requiredKeys().pending(view().caRotation());
   }
 
   /** Whether a gossip key that a revoked host may know is still accepted. */
   public boolean gossipPending() {
-    return view().requiredKeys().pending(view().gossipEpochs())
-        || local.pending(view().gossipEpochs());
+    return view().requiredKeys().pending(view().gossipEpochs());
   }
 
   /** Why the CA cannot be rotated soon, or null. */
@@ -95,9 +70,7 @@ public final class RotationScheduler implements Controller {
     }
     checkNanos = context.inMillis(CHECK_MILLIS);
     RegistryView view = view();
-    // The leader may be an older build. Of concurrent rotations, the registry accepts one.
-    boolean standsIn = local.pending(view.caRotation()) || local.pending(view.gossipEpochs());
-    if (!cluster.voters().leads() && !(standsIn && cluster.voters().engineFollows())) {
+    if (!cluster.voters().leads()) {
       return;
     }
     if (gossipPending()
@@ -144,8 +117,7 @@ public final class RotationScheduler implements Controller {
                   .formatted(ca ? "CA key" : "gossip key"),
               Objects.requireNonNullElse(
                   ca ? caBlocker() : null, "check progress with 'weft keys'")));
-    } else if (view().caExposed()
-        && (view().supports(Capability.REVOCATION_TRACKING) || view().caRotation().number() == 0)) {
+    } else if (view().caExposed()) {
       // Not automatic, because an upgrade must not invalidate tokens and backups unasked.
       report.accept(
           Problem.warn(

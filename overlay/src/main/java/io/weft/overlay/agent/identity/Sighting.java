@@ -47,7 +47,7 @@ public record Sighting(
     return key != null && key.verifies(STATEMENT, request.getSignature().toByteArray()) ? id : null;
   }
 
-  /** Reads a response. Older builds send a refusal, which reads as knowing nothing. */
+  /** Reads a response. A refusal reads as knowing nothing. */
   public static Sighting of(JoinReply reply) {
     SightingReply seen = reply.getSighting();
     PeerAddress address = seen.getAddress().isEmpty() ? null : PeerAddress.parse(seen.getAddress());

@@ -38,7 +38,7 @@ final class LinkHealth {
   }
 
   void check(NodeId peer) {
-    if (!routing.enabled() || stalled.contains(peer) || deadlines.containsKey(peer)) {
+    if (stalled.contains(peer) || deadlines.containsKey(peer)) {
       return;
     }
     byte[] echo = RelayPacket.newBuilder().setType(PacketType.ECHO_REQUEST).build().toByteArray();

@@ -20,10 +20,14 @@ import org.jspecify.annotations.Nullable;
  * The feature level handshake on each link. The level belongs to the link rather than to a gossiped
  * record, which would be stale right after a downgrade.
  *
- * <p>A level 1 build skips log entries that it does not know, so it must never receive one. Above
- * level 1, outbound messages wait until the peer has advertised a sufficient level.
+ * <p>Outbound messages wait until the peer has advertised a sufficient level, so that an outdated
+ * build never receives a log entry that it would misread.
  */
 public final class LinkLevels {
+  /** How a cluster upgrades from a release before the last. */
+  public static final String FULL_STOP =
+      "upgrade Weft with a full stop, which keeps all data: run 'weft down' on every host, install this release, and run 'weft up' on each";
+
   /** Messages that may wait for one handshake; the link is closed beyond that. */
   private static final int MAX_PENDING = 1024;
 
@@ -58,7 +62,7 @@ public final class LinkLevels {
         .setRegistryIndex(replica.index())
         .setRegistryTimeMillis(replica.view().timeMillis())
         .setSupportedLevel(context.options.maxFeatureLevel())
-        .setClusterLevel(clusterLevel());
+        .setClusterLevel(requiredLevel());
     LinkOutput.send(
         context,
         linkId,
@@ -75,8 +79,7 @@ public final class LinkLevels {
     if (handshake == null) {
       return;
     }
-    if (handshake.pending.isEmpty()
-        && handshake.level.orElse(FeatureLevel.BASE) >= clusterLevel()) {
+    if (handshake.pending.isEmpty() && handshake.level.orElse(0) >= requiredLevel()) {
       LinkOutput.send(context, linkId, channel, bytes);
     } else if (handshake.pending.size() >= MAX_PENDING) {
       LinkOutput.close(context, linkId);
@@ -94,10 +97,8 @@ public final class LinkLevels {
     Hello hello = hello(channel, bytes);
     int level = FeatureLevel.decode(hello.getSupportedLevel());
     handshake.level = OptionalInt.of(level);
-    if (hello.getSupportedLevel() != 0) {
-      handshake.epoch = hello.getSenderMove().getEpoch();
-    }
-    if (level >= clusterLevel()) {
+    handshake.epoch = hello.getSenderMove().getEpoch();
+    if (level >= requiredLevel()) {
       refused.remove(handshake.peer);
     }
     List<Runnable> pending = List.copyOf(handshake.pending);
@@ -127,11 +128,11 @@ public final class LinkLevels {
   /** Refuses the link's peer if it is below the cluster's level; returns the reason, or null. */
   @Nullable String refuseIfOutdated(long linkId) {
     Handshake handshake = handshakes.get(linkId);
-    if (handshake == null || handshake.level.orElse(clusterLevel()) >= clusterLevel()) {
+    if (handshake == null || handshake.level.orElse(requiredLevel()) >= requiredLevel()) {
       return null;
     }
     int level = handshake.level.getAsInt();
-    String reason = tooOld(level, clusterLevel());
+    String reason = tooOld(level, requiredLevel());
     if (refused.put(handshake.peer, level) == null) {
       context.event(
           "host-outdated",
@@ -153,7 +154,15 @@ public final class LinkLevels {
   }
 
   boolean isRefused(NodeId peer) {
-    return refused.getOrDefault(peer, Integer.MAX_VALUE) < clusterLevel();
+    return refused.getOrDefault(peer, Integer.MAX_VALUE) < requiredLevel();
+  }
+
+  /** The peers that were refused for being below {@link FeatureLevel#OLDEST}. */
+  List<NodeId> belowOldest() {
+    return refused.entrySet().stream()
+        .filter(peer -> peer.getValue() < FeatureLevel.OLDEST)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   OptionalInt level(long linkId) {
@@ -161,11 +170,16 @@ public final class LinkLevels {
     return handshake == null ? OptionalInt.empty() : handshake.level;
   }
 
-  private int clusterLevel() {
-    return replica.view().featureLevel();
+  private int requiredLevel() {
+    return FeatureLevel.requiredOfHosts(replica.view().featureLevel());
   }
 
+  /** Why a host at this level is refused, with the remedy. */
   public static String tooOld(int hostLevel, int clusterLevel) {
+    if (hostLevel < FeatureLevel.OLDEST) {
+      return "the host supports only level %d, and this release works with no host below level %d; %s"
+          .formatted(hostLevel, FeatureLevel.OLDEST, FULL_STOP);
+    }
     return "the cluster is at feature level %d, but the host supports only level %d; upgrade Weft on it or remove its maxFeatureLevel setting"
         .formatted(clusterLevel, hostLevel);
   }

@@ -473,6 +473,11 @@ public final class Links {
     return levels.isRefused(peer);
   }
 
+  /** The refused peers that are too old for a rolling upgrade. */
+  public List<NodeId> belowOldestLevel() {
+    return levels.belowOldest();
+  }
+
   /** The feature level that the peer supports; empty unless it is connected. */
   public OptionalInt featureLevel(NodeId peer) {
     Long link = linkOf.get(peer);

@@ -156,12 +156,12 @@ public final class GossipController implements Controller {
 
         @Override
         public boolean authenticatesSenders() {
-          return access.authenticatesGossip();
+          return access.hasWorkers();
         }
 
         @Override
         public boolean isRestricted(NodeId peer) {
-          return access.authenticatesGossip() && !access.isAdmin(peer);
+          return access.hasWorkers() && !access.isAdmin(peer);
         }
 
         @Override
@@ -182,7 +182,7 @@ public final class GossipController implements Controller {
                 case SYNC -> Budget.SYNCS;
                 default -> Budget.PROBES;
               };
-          return !access.authenticatesGossip() || access.allows(peer, budget);
+          return !access.hasWorkers() || access.allows(peer, budget);
         }
 
         @Override
@@ -285,13 +285,13 @@ public final class GossipController implements Controller {
   }
 
   private boolean withinLimit(NodeId peer, Budget budget, int tokens) {
-    return !access.authenticatesGossip() || access.spend(peer, budget, tokens);
+    return !access.hasWorkers() || access.spend(peer, budget, tokens);
   }
 
   private @Nullable NodeId provenSender(GossipInput input) {
     return switch (input) {
-      case GossipInput.DatagramReceived d when access.authenticatesGossip() -> d.sender();
-      case GossipInput.LinkMessage m when access.authenticatesGossip() -> m.peer();
+      case GossipInput.DatagramReceived d when access.hasWorkers() -> d.sender();
+      case GossipInput.LinkMessage m when access.hasWorkers() -> m.peer();
       default -> null;
     };
   }

@@ -63,7 +63,7 @@ public final class AliasController implements Controller {
   }
 
   private void assign() {
-    if (!cluster.routing().enabled() || context.options.driver() == DriverKind.CLEAR) {
+    if (context.options.driver() == DriverKind.CLEAR) {
       return;
     }
     for (NodeId id : List.copyOf(aliased)) {

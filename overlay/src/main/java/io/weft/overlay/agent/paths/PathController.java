@@ -63,13 +63,16 @@ public final class PathController implements Controller {
   /** Offers that arrived before their sender's host record, as they do after a restart. */
   private final Map<NodeId, CandidateOffer> earlyOffers = new TreeMap<>();
 
-  private boolean enabled;
+  /** The {@code clear} driver has no paths to choose from. */
+  private final boolean enabled;
+
   private long routingRevision;
   private long localRevision;
 
   public PathController(ClusterContext cluster, GossipKeyring keyring, TunnelController tunnels) {
     this.cluster = cluster;
     context = cluster.context();
+    enabled = context.options.driver() != DriverKind.CLEAR;
     this.tunnels = tunnels;
     local = new OwnAddresses(context);
     var authenticator = new ProbeAuthenticator(cluster, keyring);
@@ -119,7 +122,7 @@ public final class PathController implements Controller {
       case REQUEST -> responder.received(from, message.getRequest());
       case RESPONSE -> transport.received(from, message.getResponse());
       case OFFER -> offered(from.id(), message.getOffer());
-      case RETRY_HOME -> machines.find(from.id()).ifPresent(PathProber::retryHome);
+
       case BODY_NOT_SET -> {}
     }
   }
@@ -212,11 +215,7 @@ public final class PathController implements Controller {
 
   @Override
   public void runDue() {
-    if (becomesEnabled()) {
-      enabled = true;
-      context.hostsChanged();
-      membersChanged();
-    }
+
     if (localRevision != local.revision()) {
       localRevision = local.revision();
       machines.forEach(PathProber::searchIfIndirect);
@@ -236,11 +235,7 @@ public final class PathController implements Controller {
 
   @Override
   public boolean isDirty() {
-    return becomesEnabled() || localRevision != local.revision() || !heldKeys.isEmpty();
-  }
-
-  private boolean becomesEnabled() {
-    return !enabled && cluster.routing().enabled() && context.options.driver() != DriverKind.CLEAR;
+    return localRevision != local.revision() || !heldKeys.isEmpty();
   }
 
   @Override

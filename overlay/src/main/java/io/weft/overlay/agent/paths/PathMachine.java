@@ -9,7 +9,6 @@ import io.weft.overlay.agent.routing.Routing;
 import io.weft.overlay.records.DriverKind;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.records.UdpPeers;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.tunnelhealth.PathState;
 import io.weft.overlay.tunnelhealth.PathStatus;
 import io.weft.overlay.tunnelhealth.SelectedPath;
@@ -90,7 +89,7 @@ final class PathMachine {
     if (!canUseRawEsp() || request == UdpRequest.ACTIVE) {
       return;
     }
-    if (routing.enabled() && isNatKnown()) {
+    if (isNatKnown()) {
       evidence.forgetNat(); // a detour crosses that NAT without replacing the keys
     } else if (cluster.directory().isAt(peer, record.vtep()) && evidence.confirmsNat(source)) {
       natFound("its gossip comes from " + IpText.of(source) + ", not " + IpText.of(record.vtep()));
@@ -128,8 +127,6 @@ final class PathMachine {
         && watched.member() == MemberState.ALIVE
         && routing.hasDirectPath(peer)
         && watched.path().equals(SelectedPath.direct(watched.address()))
-        // An older peer would never withdraw a request for UDP.
-        && cluster.replica().view().supports(Capability.ESP_FALLBACK)
         && evidence.confirmsOutage(
             status, report, cluster.links().directLink(peer), host.isExchangingKeys(peer))
         // A link outlasts a short partition, so only path probes show that other traffic passed.

@@ -171,15 +171,6 @@ final class PathProber {
     }
   }
 
-  /** Follows a peer of release 0.2, which can test IP protocol 50 only by returning to it. */
-  void retryHome() {
-    path.select(context.now(), home, "the peer is retrying IP protocol 50");
-    best = direct(home);
-    peerPath = peerPath == PeerPath.DETOUR ? PeerPath.RETURNED : peerPath;
-    evidence.update(null);
-    need();
-  }
-
   private boolean hasCleanUdp() {
     return hop.current().isUdp() && hop.current().history.isClean(context.now());
   }

@@ -19,7 +19,6 @@ import io.weft.overlay.endpoint.AddressRelease;
 import io.weft.overlay.endpoint.UnconfirmedReleases;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.request.Reply;
@@ -117,7 +116,7 @@ public final class OwnerConfirmations implements Controller {
   private long restoredUntilNanos;
   private boolean planned;
   private boolean planInherits;
-  private boolean skipsClosed;
+
   private long sequence;
   private long confirmedByAll;
   private long appliedVersion;
@@ -147,9 +146,8 @@ public final class OwnerConfirmations implements Controller {
         Signal.RegistryUpdated.class,
         signal -> {
           if (!withPolicies.isEmpty()
-              && (skipsClosed != allCanConfirm()
-                  || signal.update().changes().stream()
-                      .anyMatch(RegistryChange.HostIs.class::isInstance))) {
+              && signal.update().changes().stream()
+                  .anyMatch(RegistryChange.HostIs.class::isInstance)) {
             context.hostsChanged();
           }
         });
@@ -168,7 +166,7 @@ public final class OwnerConfirmations implements Controller {
     }
     context.hostsChanged();
     restored.clear(); // the previous agent did not poll a peer without a tunnel
-    if (!bySequence.isEmpty() && allCanConfirm()) {
+    if (!bySequence.isEmpty()) {
       openings.begin(peer, sequence);
       dueNanos = Math.min(dueNanos, context.inMillis(1));
     }
@@ -220,16 +218,16 @@ public final class OwnerConfirmations implements Controller {
 
   /** The hosts that may exchange frames with this one. A restarted agent must confirm again. */
   private Map<NodeId, Peer> currentPeers() {
-    skipsClosed = allCanConfirm();
+
     Set<NodeId> ids = new TreeSet<>();
-    if (skipsClosed && tunnels.opensOnDemand() && takeover.isSettled()) {
+    if (tunnels.opensOnDemand() && takeover.isSettled()) {
       ids.addAll(tunnels.activePeers());
     } else {
       cluster.replica().view().hosts().forEach(host -> ids.add(host.id()));
       cluster.directory().others().forEach(member -> ids.add(member.id()));
     }
     ids.removeIf(id -> !cluster.replica().view().active(id) && !isPresent(id));
-    ids.removeIf(id -> id.equals(context.self) || (skipsClosed && isClosed(id)));
+    ids.removeIf(id -> id.equals(context.self) || isClosed(id));
     Map<NodeId, Peer> current = new TreeMap<>();
     for (NodeId id : ids) {
       long generation = cluster.directory().member(id).map(Member::generation).orElse(-1L);
@@ -243,10 +241,6 @@ public final class OwnerConfirmations implements Controller {
           id, known != null && known.generation == generation ? known : new Peer(id, generation));
     }
     return current;
-  }
-
-  private boolean allCanConfirm() {
-    return cluster.replica().view().supports(Capability.OWNER_CONFIRMATIONS);
   }
 
   private boolean isClosed(NodeId id) {
@@ -344,10 +338,7 @@ public final class OwnerConfirmations implements Controller {
   }
 
   private boolean canConfirm(NodeId id) {
-    return isPresent(id)
-        && !tunnels.isIdle(id)
-        && cluster.links().featureLevel(id).stream()
-            .allMatch(Capability.OWNER_CONFIRMATIONS::availableAt);
+    return isPresent(id) && !tunnels.isIdle(id);
   }
 
   private void request(Peer peer) {

@@ -82,7 +82,7 @@ public final class Forwarder implements Controller {
       forward(peer, source, packet, route);
     } else if (packet.getType() == PacketType.ECHO_REQUEST) {
       send(route.reversed().packet(PacketType.ECHO_REPLY, packet.getId()));
-    } else if (routing.enabled()) {
+    } else {
       context.bus.publish(new Delivered(packet, route.reversed()));
     }
   }
@@ -100,9 +100,8 @@ public final class Forwarder implements Controller {
     int kib = Math.ceilDiv(packet.getSerializedSize(), 1024);
     boolean sent =
         routing.willRelay(context.self)
-            && (source == null
-                ? access.spend(peer, Budget.RELAYED_KIB, kib)
-                : access.spendOnDatagram(peer, directory.isAt(peer, source), kib))
+            && access.spend(
+                peer, source == null ? Budget.RELAYED_KIB : Budget.RELAYED_DATAGRAMS, kib)
             && send(packet);
     if (!sent && (packet.getType() == PacketType.OPEN || packet.getType() == PacketType.DATA)) {
       send(route.reversed().packet(PacketType.RESET, packet.getId()));

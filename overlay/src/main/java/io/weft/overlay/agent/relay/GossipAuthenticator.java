@@ -87,7 +87,7 @@ public final class GossipAuthenticator {
   /** The largest payload that leaves room for a tag, if one may be needed. */
   int maxPayloadBytes() {
     return context.options.gossip().datagramBudgetBytes()
-        - (access.authenticatesGossip() || !tagging.isEmpty() ? SEALED_AT : 0);
+        - (access.hasWorkers() || !tagging.isEmpty() ? SEALED_AT : 0);
   }
 
   /** Seals and sends a payload. The receiver is null for a seed. */
@@ -102,7 +102,7 @@ public final class GossipAuthenticator {
       recent.removeLast();
     }
     PairwiseMac mac =
-        receiver != null && (access.authenticatesGossip() || tagging.contains(receiver))
+        receiver != null && (access.hasWorkers() || tagging.contains(receiver))
             ? mac(receiver)
             : null;
     path.accept(mac == null ? sealed : tag(mac, sealed));
@@ -121,7 +121,7 @@ public final class GossipAuthenticator {
    * its peer.
    */
   public Received open(byte[] datagram, @Nullable NodeId linkPeer) {
-    boolean required = access.authenticatesGossip();
+    boolean required = access.hasWorkers();
     byte[] sealed = datagram;
     boolean verified = false;
     if (isTagged(datagram)) {

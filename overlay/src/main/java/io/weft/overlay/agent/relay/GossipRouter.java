@@ -147,8 +147,7 @@ public final class GossipRouter {
 
   /** Whether datagrams to the peer take its link instead of UDP. */
   public boolean usesLink(NodeId peer, PeerAddress advertised) {
-    return routing.enabled()
-        && links.works(peer)
+    return links.works(peer)
         && (links.directLink(peer) < 0
             || !routing.dialable(peer)
             || links.isTranslated(peer, advertised));
@@ -168,9 +167,7 @@ public final class GossipRouter {
 
   /** Tries every other path, so that a broken path or relay does not make the peer a suspect. */
   public void retryProbe(Member target, Supplier<byte[]> encoder) {
-    if (!routing.enabled()) {
-      return;
-    }
+
     NodeId peer = target.id();
     byte[] ping = encoder.get();
     if (usesLink(peer, target.address())) {

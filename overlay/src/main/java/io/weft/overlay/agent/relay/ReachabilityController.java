@@ -115,7 +115,7 @@ public final class ReachabilityController implements Controller {
       unreachable = dialer.unreachable();
       review.at(context.now());
     }
-    if (!review.begin() || !routing.enabled()) {
+    if (!review.begin()) {
       return;
     }
     if (!observed.isEmpty() && routing.neighbours().stream().anyMatch(this::dialledFromOutside)) {
@@ -248,9 +248,7 @@ public final class ReachabilityController implements Controller {
     String region = routing.region(context.self);
     List<NodeId> gateways =
         routing.gateways().stream().filter(id -> routing.region(id).equals(region)).toList();
-    if (routing.enabled()
-        && !gateways.isEmpty()
-        && gateways.stream().noneMatch(routing::willRelay)) {
+    if (!gateways.isEmpty() && gateways.stream().noneMatch(routing::willRelay)) {
       report.accept(
           Problem.fail(
               "no-region-gateway",

@@ -57,8 +57,6 @@ final class Review {
   }
 
   private long currentRevision() {
-    return cluster.routing().enabled()
-        ? cluster.routing().revision() + cluster.links().revision()
-        : 0;
+    return cluster.routing().revision() + cluster.links().revision();
   }
 }

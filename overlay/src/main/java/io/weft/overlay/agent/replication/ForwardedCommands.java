@@ -9,7 +9,6 @@ import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Submit;
 import io.weft.overlay.agent.proto.SubmitReply;
 import io.weft.overlay.agent.state.RegistryReplica;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.security.identity.NodeId;
 import java.util.TreeMap;
@@ -59,13 +58,7 @@ final class ForwardedCommands {
     long id = requestIds.getAsLong();
     forwarded.put(id, new Forwarded(from, submit.getRequestId()));
     byte[] command = submit.getCommand().toByteArray();
-    context
-        .out()
-        .engineSubmit(
-            id,
-            replica.view().supports(Capability.ROLES)
-                ? RegistryCodec.withOrigin(command, from)
-                : command);
+    context.out().engineSubmit(id, RegistryCodec.withOrigin(command, from));
   }
 
   void committed(long requestId, byte[] result) {

@@ -20,6 +20,7 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.state.FeatureLevel;
@@ -215,19 +216,33 @@ public final class Proposer implements Controller {
   }
 
   private @Nullable Refusal gate(RegistryCommand command) {
-    String cause = FeatureLevel.refusal(command, replica.view().featureLevel());
-    if (cause == null) {
+    int level = FeatureLevel.requiredOfHosts(replica.view().featureLevel());
+    String cause = FeatureLevel.refusal(command, level);
+    if (cause == null || !replica.view().created()) {
       return null;
-    }
-    if (!replica.view().created()) {
-      return new Refusal(
-          Refusal.Kind.NO_QUORUM,
-          "nothing was changed: this host has not received the registry yet; retry shortly");
     }
     UpgradeBlockers blockers =
         UpgradeBlockers.of(
             FeatureLevel.requiredBy(command), context, replica.view(), links, topology, voters);
     return new Refusal(Refusal.Kind.REFUSED, cause + "; " + blockers.remedy());
+  }
+
+  /** Why the command must wait for a change to the local replica, or null. */
+  private @Nullable String prerequisite(RegistryCommand command) {
+    RegistryView view = replica.view();
+    if (!view.created()) {
+      // The registry would refuse a command that overtook the genesis entry.
+      boolean early =
+          context.options.founding() != null && !(command instanceof ClusterCommands.CreateGenesis);
+      return early || FeatureLevel.requiredBy(command) > FeatureLevel.OLDEST
+          ? "this host has not received the registry yet"
+          : null;
+    }
+    return view.featureLevel() >= FeatureLevel.OLDEST
+            || command instanceof ClusterCommands.RaiseFeatureLevel
+            || command instanceof ClusterCommands.Barrier
+        ? null
+        : "no leader has raised it from feature level %d yet".formatted(view.featureLevel());
   }
 
   private void attempt(Blob key, Request request) {
@@ -238,10 +253,9 @@ public final class Proposer implements Controller {
       request.lastError = gated.message();
       return;
     }
-    if (context.options.founding() != null
-        && !replica.view().created()
-        && !(request.command instanceof ClusterCommands.CreateGenesis)) {
-      // The registry would refuse a command that overtook the genesis entry.
+    String prerequisite = prerequisite(request.command);
+    if (prerequisite != null) {
+      request.lastError = prerequisite;
       request.attemptNanos = context.inMillis(RETRY_MILLIS);
       return;
     }

@@ -12,10 +12,7 @@ import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.state.CommandOutcome;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
-import java.util.ArrayDeque;
-import java.util.Queue;
 
 /** Takes operators' registry requests, and announces what the registry has applied. */
 public final class RegistryController implements Controller {
@@ -26,11 +23,6 @@ public final class RegistryController implements Controller {
   private final ClusterContext cluster;
   private final Coalescer changes;
   private final Coalescer policies;
-
-  private record Early(HostInput.Submit request, long deadlineNanos) {}
-
-  /** Requests that depend on the feature level, which is unknown until the registry arrives. */
-  private final Queue<Early> early = new ArrayDeque<>();
 
   public RegistryController(ClusterContext cluster) {
     this.context = cluster.context();
@@ -43,22 +35,12 @@ public final class RegistryController implements Controller {
   @Override
   public void subscribe(Bus bus) {
     Proposer proposer = cluster.proposer();
-    bus.on(HostInput.Submit.class, this::requested);
+    bus.on(HostInput.Submit.class, this::submit);
     bus.on(
         HostInput.Confirm.class,
         c -> proposer.probe(() -> c.reply().done(cluster.replica().index()), c.reply()::refused));
     bus.on(RegistryReplica.Applied.class, this::announce);
     bus.on(Signal.RegistryUpdated.class, signal -> updated(signal.update()));
-  }
-
-  private void requested(HostInput.Submit request) {
-    if (cluster.replica().view().created()
-        || request.command().requirement().availableAt(FeatureLevel.BASE)
-        || early.size() >= Proposer.MAX_REQUESTS) {
-      submit(request);
-    } else {
-      early.add(new Early(request, context.inMillis(Proposer.REQUEST_MILLIS)));
-    }
   }
 
   private void submit(HostInput.Submit request) {
@@ -69,8 +51,7 @@ public final class RegistryController implements Controller {
   private RegistryCommand completed(RegistryCommand command) {
     return command instanceof NetworkCommands.CreateNetwork network
         ? HostAddresses.avoid(
-            network.forLevel(cluster.replica().view().featureLevel()),
-            cluster.directory().addresses(context.options.address().ip()))
+            network, cluster.directory().addresses(context.options.address().ip()))
         : command;
   }
 
@@ -102,9 +83,7 @@ public final class RegistryController implements Controller {
 
   @Override
   public void runDue() {
-    while (earlyDeadlineNanos() <= context.now()) {
-      submit(early.remove().request());
-    }
+
     if (policies.take(Math.min(cluster.replica().policies().size(), MAX_POLICIES_COUNTED))) {
       context.endpointsChanged();
     }
@@ -115,15 +94,6 @@ public final class RegistryController implements Controller {
 
   @Override
   public long nextDeadlineNanos() {
-    return Math.min(
-        earlyDeadlineNanos(), Math.min(changes.nextDeadlineNanos(), policies.nextDeadlineNanos()));
-  }
-
-  private long earlyDeadlineNanos() {
-    Early oldest = early.peek();
-    if (oldest == null) {
-      return Long.MAX_VALUE;
-    }
-    return cluster.replica().view().created() ? context.now() : oldest.deadlineNanos();
+    return Math.min(changes.nextDeadlineNanos(), policies.nextDeadlineNanos());
   }
 }

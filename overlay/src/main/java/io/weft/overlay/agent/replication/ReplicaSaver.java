@@ -5,7 +5,6 @@ import io.weft.overlay.agent.control.RegistryTail;
 import io.weft.overlay.agent.control.Storage;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -49,7 +48,7 @@ final class ReplicaSaver {
       }
     }
     byte[] state = replica.snapshot();
-    boolean large = view.supports(Capability.MANY_POLICIES) && state.length > SMALL_SNAPSHOT_BYTES;
+    boolean large = state.length > SMALL_SNAPSHOT_BYTES;
     tail.reset();
     base = large ? new SavedRegistry(replica.index(), Blob.of(state)) : null;
     baseLevel = view.featureLevel();

@@ -80,7 +80,7 @@ public record UpgradeBlockers(
     return isEmpty() ? "all hosts support it, so retry in a few seconds" : String.join("; ", steps);
   }
 
-  private static String names(List<String> hosts) {
+  static String names(List<String> hosts) {
     return hosts.size() <= MAX_NAMED
         ? String.join(", ", hosts)
         : "%s and %d more (see 'weft status')"

@@ -3,6 +3,7 @@ package io.weft.overlay.agent.replication;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Ignored;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.links.LinkLevels;
 import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.state.RegistryReplica;
@@ -15,8 +16,13 @@ import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.identity.NodeId;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. */
+/**
+ * Enforces the cluster's feature level and, on the leader, raises it once all hosts support it. A
+ * registry below {@link FeatureLevel#OLDEST} rises to that level at once: a host that lacks it is
+ * refused anyway, so there is no host to wait for.
+ */
 public final class UpgradeController implements Controller {
   private static final long CHECK_MILLIS = 500;
 
@@ -58,13 +64,21 @@ public final class UpgradeController implements Controller {
         && !raising
         && checkNanos <= context.now()) {
       checkNanos = context.inMillis(CHECK_MILLIS);
-      demandLinks(view);
-      if (blockers(level + 1).isEmpty()) {
-        raising = true;
-        proposer.submit(
-            RaiseFeatureLevel.to(level + 1, view), new Ignored<>(() -> raising = false));
+      if (level < FeatureLevel.OLDEST) {
+        raise(FeatureLevel.OLDEST);
+      } else {
+        demandLinks(view);
+        if (blockers(level + 1).isEmpty()) {
+          raise(level + 1);
+        }
       }
     }
+  }
+
+  private void raise(int level) {
+    raising = true;
+    proposer.submit(
+        RaiseFeatureLevel.to(level, replica.view()), new Ignored<>(() -> raising = false));
   }
 
   /**
@@ -89,6 +103,31 @@ public final class UpgradeController implements Controller {
   public boolean isDirty() {
     return replica.view().featureLevel() != enforced
         || (enforced < context.options.maxFeatureLevel() && voters.leads());
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    RegistryView view = replica.view();
+    List<String> outdated =
+        links.belowOldestLevel().stream()
+            .filter(id -> !view.created() || view.active(id))
+            .map(id -> view.host(id).map(Host::name).orElse(id.shortForm()))
+            .toList();
+    if (!outdated.isEmpty()) {
+      report.accept(
+          Problem.fail(
+              "host-outdated",
+              "hosts below feature level %d are refused: %s"
+                  .formatted(FeatureLevel.OLDEST, UpgradeBlockers.names(outdated)),
+              LinkLevels.FULL_STOP));
+    } else if (view.created() && view.featureLevel() < FeatureLevel.OLDEST) {
+      report.accept(
+          Problem.fail(
+              "registry-outdated",
+              "the registry is at feature level %d, and takes no change until a leader raises it to %d"
+                  .formatted(view.featureLevel(), FeatureLevel.OLDEST),
+              "start this release on a quorum of the voters"));
+    }
   }
 
   public UpgradeBlockers blockers(int level) {

@@ -14,7 +14,6 @@ import io.weft.overlay.agent.routing.HostGraph.Edge;
 import io.weft.overlay.agent.routing.HostGraph.Vertex;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.agent.state.RestartGrace;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.scope.WorkerScope;
 import io.weft.security.identity.NodeId;
 import java.util.Collections;
@@ -69,7 +68,7 @@ public final class Routing {
   private Reachability own;
   private long cacheExpiresNanos = Long.MIN_VALUE;
   private long revision;
-  private int reportedLevel;
+
   private long labelsDueNanos = Long.MAX_VALUE;
 
   public Routing(
@@ -84,25 +83,16 @@ public final class Routing {
     context.bus.on(HostInput.Start.class, _ -> gossip.members().forEach(this::update));
     context.bus.on(Signal.FromGossip.class, signal -> handle(signal.event()));
     context.bus.on(Signal.PeerGone.class, gone -> put(gone.peer(), null));
-    context.bus.on(
-        Signal.Greeted.class,
-        g -> reportedLevel = Math.max(reportedLevel, g.hello().getClusterLevel()));
-  }
-
-  /** Whether the feature level allows relays. A joiner may need them to get its first replica. */
-  public boolean enabled() {
-    return Capability.RELAYS.availableAt(context.options.maxFeatureLevel())
-        && Capability.RELAYS.availableAt(Math.max(reportedLevel, replica.view().featureLevel()));
   }
 
   /** Increases whenever routes or permissions may have changed. */
   public long revision() {
-    return enabled() ? revision : -1;
+    return revision;
   }
 
   /** Up to three routes over willing relays, best first, even if the direct path works. */
   public List<RelayRoute> routes(NodeId peer) {
-    if (!enabled() || peer.equals(context.self)) {
+    if (peer.equals(context.self)) {
       return List.of();
     }
     if (cacheExpiresNanos <= context.now() || cache.size() >= MAX_CACHED) {
@@ -134,7 +124,7 @@ public final class Routing {
   }
 
   public boolean directAllowed(NodeId a, NodeId b) {
-    return !graph.hasGateways() || !enabled() || graph.allowed(vertex(a), vertex(b));
+    return !graph.hasGateways() || graph.allowed(vertex(a), vertex(b));
   }
 
   /**
@@ -159,7 +149,7 @@ public final class Routing {
   }
 
   public boolean willRelay(NodeId host) {
-    return enabled() && vertex(host).relays();
+    return vertex(host).relays();
   }
 
   public boolean behindNat(NodeId host) {

@@ -10,11 +10,9 @@ import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Signal;
-import io.weft.overlay.agent.links.Links;
 import io.weft.overlay.agent.proto.RegistryMessage;
 import io.weft.overlay.agent.proto.Rpc;
 import io.weft.overlay.agent.topology.Topology;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
@@ -32,10 +30,10 @@ public final class RpcController implements Controller {
   public static final int MAX_PENDING = 256;
   public static final long TIMEOUT_MILLIS = 20_000;
 
-  private static final Refusal OLDER =
+  private static final Refusal UNKNOWN_TOPIC =
       new Refusal(Refusal.Kind.NOT_FOUND, "it runs an older version");
 
-  /** Sends a request. It is refused as NOT_FOUND if the peer's version has no RPC or no topics. */
+  /** Sends a request. It is refused as NOT_FOUND if the peer's release lacks the topic. */
   public record Call(NodeId peer, RpcTopic topic, byte[] payload, Reply<byte[]> reply)
       implements HostInput {
     public Call(NodeId peer, byte[] payload, Reply<byte[]> reply) {
@@ -60,17 +58,16 @@ public final class RpcController implements Controller {
 
   private final HostContext context;
   private final PeerAccess access;
-  private final Links links;
+
   private final Topology topology;
 
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
   private final Map<RpcTopic, Consumer<Request>> handlers = new TreeMap<>();
 
-  public RpcController(HostContext context, Links links, Topology topology, PeerAccess access) {
+  public RpcController(HostContext context, Topology topology, PeerAccess access) {
     this.access = access;
     this.context = context;
-    this.links = links;
     this.topology = topology;
   }
 
@@ -103,7 +100,7 @@ public final class RpcController implements Controller {
                   && response.getRpc().getTopic().equals(call.topic().wireName())) {
                 call.reply().done(response.getRpc().getPayload().toByteArray());
               } else {
-                call.reply().refused(OLDER);
+                call.reply().refused(UNKNOWN_TOPIC);
               }
             },
             call.reply()::refused));
@@ -117,9 +114,7 @@ public final class RpcController implements Controller {
       Reply<RegistryMessage> reply) {
     // Random, so that a response to this agent's predecessor matches nothing.
     long id = context.random.nextLong();
-    if (!links.featureLevel(peer).stream().allMatch(Capability.RPC::availableAt)) {
-      reply.refused(OLDER);
-    } else if (pending.size() >= MAX_PENDING) {
+    if (pending.size() >= MAX_PENDING) {
       reply.refused(new Refusal(Refusal.Kind.REFUSED, "too many requests in progress"));
     } else if (send(peer, request.apply(id))) {
       pending.put(id, new Pending(peer, context.inMillis(timeoutMillis), reply));

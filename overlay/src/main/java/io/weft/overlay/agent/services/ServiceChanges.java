@@ -85,7 +85,6 @@ final class ServiceChanges {
         List.of(
             cluster.directory().ownLabels(),
             cluster.replica().policies(),
-            cluster.replica().view().featureLevel(),
             plans.unreachablePeers(),
             plans.networks().stream().map(n -> List.of(n.id(), n.known())).toList());
     List<Object> own =

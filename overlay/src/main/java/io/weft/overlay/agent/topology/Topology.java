@@ -15,7 +15,6 @@ import io.weft.overlay.agent.proto.RegistryMessage.BodyCase;
 import io.weft.overlay.agent.state.Directory;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.config.TopologyConfig;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.time.Deadline;
 import io.weft.security.identity.NodeId;
@@ -289,9 +288,7 @@ public final class Topology implements Controller {
   }
 
   private boolean exceeds(int limit) {
-    return replica.view().created()
-        ? replica.view().supports(Capability.SPARSE_MESH) && Math.max(members, registered) > limit
-        : Capability.SPARSE_MESH.availableAt(context.options.maxFeatureLevel()) && members > limit;
+    return Math.max(members, registered) > limit;
   }
 
   private void reconcile(boolean everyLink) {

@@ -7,7 +7,6 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.records.HostRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.tunnelhealth.PathStatus;
 import io.weft.overlay.tunnelhealth.WatchedPeer;
@@ -82,9 +81,7 @@ public final class MtuController implements Controller {
   }
 
   private void measured(List<PathStatus> paths) {
-    if (isFixed()) {
-      return;
-    }
+
     SortedMap<NodeId, Limit> next = new TreeMap<>();
     if (cluster.topology().isSparse()) {
       // An idle tunnel is not probed, but its next frame must still fit.
@@ -103,18 +100,8 @@ public final class MtuController implements Controller {
     limits = next;
   }
 
-  /**
-   * Whether the cluster's feature level forbids MTU changes. Older hosts would lower their bridges
-   * but not their endpoints, and so drop local traffic.
-   */
-  private boolean isFixed() {
-    return !cluster.replica().view().supports(Capability.DYNAMIC_MTU);
-  }
-
   private void update() {
-    if (isFixed()) {
-      return;
-    }
+
     int mtu = linkMtu;
     String cause = "the underlay interface";
     if (keepsFormerMtu() && formerMtu < mtu) {
@@ -211,13 +198,6 @@ public final class MtuController implements Controller {
               "the underlay interface leaves %d bytes, below the minimum of %d"
                   .formatted(linkMtu, DesiredNetwork.MIN_MTU),
               "raise the underlay MTU"));
-    } else if (linkMtu < context.tunnelMtu) {
-      report.accept(
-          Problem.fail(
-              "mtu-too-small",
-              "the underlay interface leaves %d bytes, but feature level 1 keeps the MTU at %d"
-                  .formatted(linkMtu, context.tunnelMtu),
-              "raise the underlay MTU, or finish the upgrade"));
     }
   }
 }

@@ -277,7 +277,7 @@ public final class Sandboxes implements AutoCloseable {
                 described.metadata(),
                 policies,
                 control.read(ServiceQueries::labelUses),
-                optionalLabels ? share : new MetadataBudget.Share(0, share.limits()));
+                optionalLabels ? share : new MetadataBudget.Share(0));
     Stage stage;
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
       stage = endpoint.stage(); // without labels any policy might select it

@@ -4,7 +4,6 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.records.WeftLabels;
-import io.weft.overlay.registry.Capability;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.model.Fleet;
@@ -209,9 +208,7 @@ public final class FeatureMonitor implements Probes {
   private Viewpoint viewpoint(FleetHost host, List<FleetHost> members, List<Container> live) {
     HostCore core = Objects.requireNonNull(host.core());
     Set<FleetHost> hosts = new LinkedHashSet<>(graph.reachable(host, members));
-    if (!core.registry().supports(Capability.RELAYS)) {
-      hosts.removeIf(to -> to != host && graph.obstructed(host, to));
-    }
+
     List<NodeId> voters = truth.view().wantedVoters();
     long votes =
         hosts.stream().filter(h -> voters.contains(h.identity()) && !h.disk().lostLog).count();

@@ -1,6 +1,5 @@
 package io.weft.simulator.fleet.checks;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.simulator.checker.Exemption;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
@@ -15,7 +14,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -96,16 +94,8 @@ final class RelayMonitor {
   }
 
   private List<Pair> connectedPairs() {
-    List<FleetHost> members =
-        fleet.running().stream()
-            .filter(ways::isMember)
-            .filter(
-                host ->
-                    !fleet.disruptions().holdsFeatureLevel()
-                        || Objects.requireNonNull(host.core())
-                            .registry()
-                            .supports(Capability.RELAYS))
-            .toList();
+    List<FleetHost> members = fleet.running().stream().filter(ways::isMember).toList();
+
     if (!members.equals(sampledMembers)) {
       sampledMembers = members;
       watches.clear();

@@ -169,11 +169,4 @@ public final class Disruptions {
                     && each.names(host.number)
                     && !settledSince(each.fromNanos()));
   }
-
-  /** Whether the scenario keeps any host from using the newest features, such as relays. */
-  public boolean holdsFeatureLevel() {
-    String key = "maxFeatureLevel";
-    return scenario.config().containsKey(key)
-        || scenario.hosts().stream().anyMatch(host -> host.config().containsKey(key));
-  }
 }

@@ -398,7 +398,7 @@ public final class RogueWorker implements Controller {
             core ->
                 core != null
                     && core.self().id().equals(id)
-                    && core.controller(PeerAccess.class).authenticatesGossip());
+                    && core.controller(PeerAccess.class).hasWorkers());
   }
 
   private GossipKeyring impostor(NodeId victim) {

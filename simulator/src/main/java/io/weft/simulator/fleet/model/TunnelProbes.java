@@ -4,7 +4,6 @@ import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.underlay.MtuController;
 import io.weft.overlay.agent.underlay.UnderlayInput;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.tunnelhealth.PathCore;
 import io.weft.overlay.tunnelhealth.PathEffects;
 import io.weft.overlay.tunnelhealth.PathInput;
@@ -80,9 +79,7 @@ public final class TunnelProbes {
   public void checkWorkedAround() {
     for (FleetHost host : fleet.running()) {
       HostCore core = host.core();
-      if (core == null
-          || (fleet.disruptions().holdsFeatureLevel()
-              && !core.registry().supports(Capability.RELAYS))) {
+      if (core == null) {
         continue;
       }
       for (WatchedPeer peer : core.watchedPeers()) {

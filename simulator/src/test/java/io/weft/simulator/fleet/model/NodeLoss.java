@@ -30,12 +30,6 @@ public final class NodeLoss {
     loseAndHeal(cluster.voters(), true);
   }
 
-  /** The previous release's level has no standby, and no command to end the hold. */
-  public void soleVoterAtFeatureLevel2() {
-    start(2, SHORT_QUARANTINE + ", maxFeatureLevel: 2");
-    loseAndHeal(cluster.voters(), false);
-  }
-
   public void majority() {
     start(5, "");
     loseAndHeal(pick(cluster.voters(), 2), true);

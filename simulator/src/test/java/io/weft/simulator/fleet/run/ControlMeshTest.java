@@ -78,18 +78,6 @@ class ControlMeshTest {
   }
 
   @Test
-  void featureLevelOneRelaysNothing() {
-    var fleet =
-        new SteppedFleet(
-            """
-        hosts: [{name: a, config: {maxFeatureLevel: 1}}, b, c]
-        faults: [{at: 10s, for: 100s, partition: [[1, 2], [2, 3]]}]
-        """);
-    fleet.until(35);
-    assertThat(fleet.channels).contains("RAFT").doesNotContain("RELAY");
-  }
-
-  @Test
   void hostsBehindAnyNatNeedOneReachableMember() {
     var fleet =
         new SteppedFleet(

@@ -247,7 +247,7 @@ public final class ClusterCommands {
         .setHostName(c.hostName())
         .setWrappedCaKey(ProtoValues.bytes(c.wrappedCaKey()))
         .setQuarantineMillis(c.quarantineMillis())
-        .setFeatureLevel(FeatureLevel.encode(c.featureLevel()))
+        .setFeatureLevel(c.featureLevel())
         .build();
   }
 

@@ -89,7 +89,7 @@ public final class RegistryState implements RegistryView {
     if (gated != null) {
       return ResultCodec.encode(new Refused(RefusalCode.WRONG_PHASE, gated));
     }
-    // Both are idempotent. A refused raise must also leave no trace: level 1 builds skip it.
+    // Both are idempotent. Caching their results would change the state that old logs replay to.
     if (envelope.command() instanceof Barrier || envelope.command() instanceof RaiseFeatureLevel) {
       return ResultCodec.encode(applyIfPermitted(envelope));
     }

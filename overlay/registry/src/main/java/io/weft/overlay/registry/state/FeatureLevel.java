@@ -13,19 +13,24 @@ import org.jspecify.annotations.Nullable;
  * docs/operations/upgrade.md.
  */
 public final class FeatureLevel {
-  /** The level of builds that advertise none. */
+  /** The level of data and peers that state none. */
   public static final int BASE = 1;
 
   /** The highest level that this build supports. */
   public static final int SUPPORTED = 7;
 
   /**
-   * The level of the last release. An agent links with no peer below it, and serves no registry
-   * below it until the leader has raised that.
+   * The level of the last release. An agent links with no peer below it, and proposes no change to
+   * a registry below it until the leader has raised that.
    */
   public static final int OLDEST = 6;
 
   private FeatureLevel() {}
+
+  /** The lowest level that a host must support to belong to a cluster at this level. */
+  public static int requiredOfHosts(int clusterLevel) {
+    return Math.max(clusterLevel, OLDEST);
+  }
 
   /** The lowest cluster level that allows the command. */
   public static int requiredBy(RegistryCommand command) {
@@ -60,11 +65,6 @@ public final class FeatureLevel {
     } catch (IOException e) {
       return BASE;
     }
-  }
-
-  /** Omits the base level, so that level 1 data is identical to what level 1 builds write. */
-  public static int encode(int level) {
-    return level == BASE ? 0 : level;
   }
 
   public static int supported(int level) throws MalformedRegistryException {

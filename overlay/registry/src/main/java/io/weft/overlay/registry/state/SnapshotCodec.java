@@ -21,26 +21,11 @@ import io.weft.overlay.registry.proto.RetiredNetwork;
 import io.weft.overlay.registry.proto.Snapshot;
 import io.weft.overlay.registry.state.NetworkTable.Retired;
 
-/**
- * Encodes snapshots canonically, in the oldest format that can hold the state. An older reader thus
- * refuses only snapshots from which it would lose data.
- */
+/** Encodes snapshots canonically, so that equal states have equal hashes. */
 public final class SnapshotCodec {
   private static final int FIRST_FORMAT = 1;
 
-  /** The format that adds recovery epochs and the voter policy. */
-  private static final int FORMAT_WITH_EPOCHS = 2;
-
-  /** The format that adds reserved addresses to networks. */
-  private static final int FORMAT_WITH_RESERVED = 3;
-
-  /** The format that adds policies, services and CA rotation. */
-  private static final int FORMAT_WITH_POLICIES = 4;
-
-  /** The format that adds the tunnel key epoch. */
-  private static final int FORMAT_WITH_TUNNEL_EPOCH = 5;
-
-  /** The format for feature levels above 1, where the level identifies the content. */
+  /** Formats 1 to 5 are subsets of this one, in which the feature level identifies the content. */
   private static final int LAST_FORMAT = 6;
 
   private SnapshotCodec() {}
@@ -57,8 +42,8 @@ public final class SnapshotCodec {
   private static Snapshot.Builder build(RegistryData data, boolean withResults) {
     Snapshot.Builder snapshot =
         Snapshot.newBuilder()
-            .setFormatVersion(formatOf(data))
-            .setFeatureLevel(FeatureLevel.encode(data.featureLevel))
+            .setFormatVersion(LAST_FORMAT)
+            .setFeatureLevel(data.featureLevel)
             .setEra(data.recoveryEpoch)
             .setTunnelEpoch(data.tunnelEpoch)
             .setRestUntilMillis(data.recoveryUntilMillis)
@@ -111,27 +96,6 @@ public final class SnapshotCodec {
       snapshot.setVoterPolicy(StateCodec.voterPolicy(data.voterPolicy));
     }
     return snapshot;
-  }
-
-  private static int formatOf(RegistryData data) {
-    if (data.featureLevel > FeatureLevel.BASE) {
-      return LAST_FORMAT;
-    }
-    if (data.tunnelEpoch != 0) {
-      return FORMAT_WITH_TUNNEL_EPOCH;
-    }
-    if (data.policyRevision != 0 || !data.services.isEmpty() || data.caRotation.number() > 0) {
-      return FORMAT_WITH_POLICIES;
-    }
-    if (data.networks.all().stream().anyMatch(n -> n.reserved() != null)
-        || data.networks.retired().stream().anyMatch(r -> r.network().reserved() != null)) {
-      return FORMAT_WITH_RESERVED;
-    }
-    boolean first =
-        data.recoveryEpoch == 0
-            && data.restoring.size() == 0
-            && data.voterPolicy.equals(VoterPolicy.AUTOMATIC);
-    return first ? FIRST_FORMAT : FORMAT_WITH_EPOCHS;
   }
 
   public static RegistryData decode(byte[] bytes) throws MalformedRegistryException {
