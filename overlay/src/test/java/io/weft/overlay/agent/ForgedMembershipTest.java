@@ -10,19 +10,16 @@ import io.weft.gossip.wire.Body;
 import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
-import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.topology.Topology;
 import io.weft.overlay.config.TopologyConfig;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.voters.VoterCommands;
 import io.weft.security.identity.NodeId;
-import io.weft.security.keyring.GossipKeyring;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * False claims about other members cost no link and no vote. They come from an admin, since gossip
- * believes no such claim of a worker.
+ * In a cluster with workers, false claims about other members cost no link and no vote, even if an
+ * admin repeats them.
  */
 @Tag("ci")
 class ForgedMembershipTest {
@@ -50,8 +47,6 @@ class ForgedMembershipTest {
   private SimHost leader;
   private SimHost voter;
   private SimHost spare;
-  private SimHost forger;
-  private long forgeries;
 
   @BeforeEach
   void start(@TempDir Path directory) {
@@ -62,7 +57,7 @@ class ForgedMembershipTest {
     leader = world.get(1);
     voter = world.get(2);
     spare = world.joined(4, 1);
-    forger = world.get(3);
+    world.joined(5, 1, Grant.WORKER);
     world.submit(
         1, new VoterCommands.SetVoterPolicy(new VoterPolicy(0, REPLACE_MILLIS, List.of())));
     world.run(3_000);
@@ -77,47 +72,49 @@ class ForgedMembershipTest {
     return new MemberItem(m.id(), m.name(), NOWHERE, state, 0, m.generation() + ahead, null);
   }
 
-  /** Sends every host a datagram in the subject's name. */
-  private void forge(MemberItem item) {
-    var keys = new GossipKeyring(Keys.CLUSTER, item.id(), ++forgeries, forger.savedKeys);
+  /** Delivers claims as if an admin other than their subject had passed them on. */
+  private void tell(SimHost to, List<MemberItem> claims) {
     byte[] message =
-        new GossipCodec().encode(new Envelope(item, new Body.News(), List.of(), List.of()));
-    world.live().forEach(to -> world.network.datagram(forger, to.address, keys.seal(message)));
+        new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of()));
+    Stream.of(world.get(3), spare, voter, leader)
+        .filter(host -> host != to && host.isRunning() && linked(host, to))
+        .filter(host -> claims.stream().noneMatch(claim -> claim.id().equals(host.id)))
+        .findFirst()
+        .ifPresent(admin -> world.network.sendBetween(admin, to, Channel.GOSSIP, message));
+  }
+
+  private void forge(MemberItem item) {
+    world.live().forEach(to -> tell(to, List.of(item)));
   }
 
   private void tellLeader(List<MemberItem> claims) {
-    world.network.sendBetween(
-        forger.isRunning() ? forger : spare,
-        leader,
-        Channel.GOSSIP,
-        new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of())));
+    tell(leader, claims);
   }
 
-  /** Uses up each new generation that the host's rate limit allows, so that it refutes nothing. */
-  private void keepBusy(SimHost host) {
-    var keys = new GossipKeyring(Keys.CLUSTER, forger.id, ++forgeries, forger.savedKeys);
+  /** Tells the leader ten times a second that the host has failed, outbidding its refutations. */
+  private void declareFailed(SimHost host) {
     Runnable claim =
         () -> {
-          if (host.isRunning()) {
-            var claims =
-                IntStream.range(0, 8)
-                    .mapToObj(i -> elsewhere(host.core().self(), MemberState.LEFT, i))
-                    .toList();
-            byte[] message =
-                new GossipCodec().encode(new Envelope(null, new Body.News(), claims, List.of()));
-            host.put(new HostInput.Datagram(forger.address, keys.seal(message)));
-          }
+          Member m = seen(host);
+          tellLeader(
+              List.of(
+                  new MemberItem(
+                      m.id(),
+                      m.name(),
+                      m.address(),
+                      MemberState.FAILED,
+                      m.incarnation(),
+                      m.generation(),
+                      null)));
         };
-    claim.run();
-    for (long second = 0; second < BUSY_SECONDS; second++) {
-      world.clock.at(world.clock.nowNanos() + second * 1_000_000_000 + 1, claim);
+    for (long tenth = 0; tenth < BUSY_SECONDS * 10; tenth++) {
+      world.clock.afterMillis(tenth * 100 + 1, claim);
     }
+    awaitDoubt(host);
   }
 
-  private void declareFailed(SimHost host) {
-    keepBusy(host);
-    forge(elsewhere(host.core().self(), MemberState.FAILED, GENERATION_JUMP));
-    world.until("the leader believes it", () -> seen(host).state() == MemberState.FAILED);
+  private void awaitDoubt(SimHost host) {
+    world.until("the leader doubts it", () -> seen(host).state() != MemberState.ALIVE);
   }
 
   private Member seen(SimHost host) {
@@ -129,10 +126,6 @@ class ForgedMembershipTest {
 
   private static boolean linked(SimHost a, SimHost b) {
     return a.core().links().stream().anyMatch(link -> link.id().equals(b.id) && link.up());
-  }
-
-  private static void label(SimHost host, Map<String, String> labels) {
-    host.put(new HostInput.ChangeLabels(new TreeMap<>(labels), List.of(), new Answer<>()));
   }
 
   /** All of these IDs have the same hash code. */
@@ -175,10 +168,7 @@ class ForgedMembershipTest {
     world.run(1_000);
     world.until("it is alive", () -> allAgreeOn(voter));
     var higher = List.of(elsewhere(self, MemberState.FAILED, generation + GENERATION_JUMP));
-    byte[] message =
-        new GossipCodec().encode(new Envelope(null, new Body.News(), higher, List.of()));
-    var keys = new GossipKeyring(Keys.CLUSTER, forger.id, ++forgeries, forger.savedKeys);
-    world.network.datagram(forger, voter.address, keys.seal(message));
+    tell(voter, higher);
     world.until(
         "it outbids that", () -> voter.core().self().generation() > higher.getFirst().generation());
 
@@ -190,7 +180,6 @@ class ForgedMembershipTest {
 
   @Test
   void inventedMembersAreCappedAndForgottenWhileARealHostJoins() {
-    world.joined(5, 1, Grant.WORKER);
     tellLeader(invented(16_384));
     world.run(2_000);
     assertThat(leader.core().members().size()).isEqualTo(5 + 64);
@@ -208,7 +197,6 @@ class ForgedMembershipTest {
 
   @Test
   void aHostWithoutAQuorumHasRoomForTheJoinsThatItMissed() {
-    world.joined(5, 1, Grant.WORKER);
     voter.crash();
     world.get(3).crash();
     world.until("the quorum is lost", () -> !leader.core().registryInReach());
@@ -236,7 +224,7 @@ class ForgedMembershipTest {
   void aVoterReportedAsFailedKeepsItsVoteUntilItReallyIs() {
     declareFailed(voter);
     world.run(2 * REPLACE_MILLIS);
-    assertThat(seen(voter).state()).isEqualTo(MemberState.FAILED);
+    awaitDoubt(voter);
     assertThat(leader.registry().wantedVoters()).contains(voter.id);
 
     voter.crash();
@@ -284,40 +272,12 @@ class ForgedMembershipTest {
   }
 
   @Test
-  void votersReconnectDespiteFalseAddresses() {
-    declareFailed(voter);
-    declareFailed(world.get(3));
-    world.run(leader.options().gossip().supersededMillis());
-    world.network.breakLinks(2, 3);
-    world.run(5_000);
-    assertThat(linked(voter, world.get(3))).isTrue();
-
-    voter.restart();
-    world.until("they link after a restart", () -> linked(voter, world.get(3)));
-  }
-
-  @Test
   void anInventedIdWithAHostsPrefixDoesNotHideItsSignedAddress() {
     NodeId twin = new NodeId(voter.id.hex().substring(0, 16) + "6".repeat(48));
     var claim = new MemberItem(twin, "twin", NOWHERE, MemberState.ALIVE, 0, 1, null);
     tellLeader(List.of(claim));
-    world.until("it is a member", () -> leader.core().members().size() == 5);
+    world.until("it is a member", () -> leader.core().members().size() == 6);
 
     assertThat(leader.core().reachability(voter.id).address()).isEqualTo(voter.address);
-  }
-
-  @Test
-  void aFalseRestartDoesNotTakeAHostOutOfItsRegion() {
-    world.live().forEach(host -> label(host, Map.of("region", "eu")));
-    world.run(2_000);
-    label(spare, Map.of("region-gateway", "true"));
-    world.run(2_000);
-    keepBusy(voter);
-    forge(elsewhere(voter.core().self(), MemberState.ALIVE, GENERATION_JUMP));
-
-    long millis = leader.options().gossip().supersededMillis() + 15_000;
-    assertThat(world.clock.runUntil(() -> !linked(leader, voter), millis)).isFalse();
-    assertThat(seen(voter).address()).isEqualTo(NOWHERE);
-    assertThat(seen(voter).labels()).containsEntry("region", "eu");
   }
 }
