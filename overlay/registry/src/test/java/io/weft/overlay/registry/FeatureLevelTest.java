@@ -152,7 +152,6 @@ class FeatureLevelTest {
         List.of(POOL, new LeaseBlockAt("a", host(1), IpAddress.parse("10.32.0.9")))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 2");
     }
-    assertThat(snapshot().getFormatVersion()).isEqualTo(1);
 
     commands.done(RaiseFeatureLevel.to(2, commands.state));
     commands.done(POOL);

@@ -7,12 +7,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.proto.Snapshot;
-import io.weft.overlay.registry.voters.VoterCommands.SetVoterPolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +29,14 @@ class FormerFormatTest {
     return Base64.getMimeDecoder().decode(resource("snapshot-1.base64"));
   }
 
+  private static byte[] formerStateInTodaysFormat() throws IOException {
+    return Snapshot.parseFrom(formerSnapshot()).toBuilder()
+        .setFormatVersion(6)
+        .setFeatureLevel(1)
+        .build()
+        .toByteArray();
+  }
+
   private static Commands replayed() throws IOException {
     Commands commands = new Commands();
     for (String line : resource("log-1.base64").lines().toList()) {
@@ -44,7 +50,7 @@ class FormerFormatTest {
 
   @Test
   void aFormerLogLeadsToTheSameStateToTheByte() throws Exception {
-    assertThat(replayed().state.snapshot()).isEqualTo(formerSnapshot());
+    assertThat(replayed().state.snapshot()).isEqualTo(formerStateInTodaysFormat());
   }
 
   @Test
@@ -54,21 +60,7 @@ class FormerFormatTest {
     assertThat(state.voterPolicy()).isEqualTo(VoterPolicy.AUTOMATIC);
     assertThat(state.wantedVoters())
         .containsExactly(Commands.host(1), Commands.host(2), Commands.host(3));
-    assertThat(state.snapshot()).isEqualTo(formerSnapshot());
-  }
-
-  @Test
-  void stateThatOldReadersWouldDropUsesAFormatTheyReject() throws Exception {
-    Commands commands = replayed();
-    VoterPolicy pinned = VoterPolicy.AUTOMATIC.pinnedTo(List.of(Commands.host(2)));
-    commands.done(new SetVoterPolicy(pinned));
-
-    byte[] snapshot = commands.state.snapshot();
-    assertThat(Snapshot.parseFrom(snapshot).getFormatVersion()).isEqualTo(2);
-    assertThat(RegistryState.restore(snapshot).voterPolicy()).isEqualTo(pinned);
-
-    commands.done(new SetVoterPolicy(VoterPolicy.AUTOMATIC));
-    assertThat(Snapshot.parseFrom(commands.state.snapshot()).getFormatVersion()).isEqualTo(1);
+    assertThat(state.snapshot()).isEqualTo(formerStateInTodaysFormat());
   }
 
   @Test
@@ -96,6 +88,6 @@ class FormerFormatTest {
             .setUnknownFields(signature)
             .build()
             .toByteArray();
-    assertThat(RegistryState.restore(former).snapshot()).isEqualTo(formerSnapshot());
+    assertThat(RegistryState.restore(former).snapshot()).isEqualTo(formerStateInTodaysFormat());
   }
 }
