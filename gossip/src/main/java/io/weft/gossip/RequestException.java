@@ -8,7 +8,7 @@ public final class RequestException extends RuntimeException {
   public enum Reason {
     /** The member is unknown, is leaving or has left, or refused the connection. */
     UNREACHABLE,
-    /** The member runs a release without direct requests. */
+    /** Never reported: every release that can join the cluster handles direct requests. */
     UNSUPPORTED,
     /** The member has no handler of this name. */
     NO_HANDLER,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Anti-entropy for user events and queries: peers list their recent items and fetch those they
- * missed. It is best effort; {@link EventSync} guarantees events among members from 0.5.0 on.
+ * missed. It is best effort; {@link EventSync} guarantees events.
  */
 final class CatchUp {
   /** Limit per response; the rest waits for the next exchange. */

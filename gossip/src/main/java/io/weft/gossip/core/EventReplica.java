@@ -32,7 +32,6 @@ final class EventReplica {
   /** The gossip numbers of delivered events that the head has not reached yet. */
   private final TreeSet<Long> early = new TreeSet<>();
 
-  private long highestForgotten;
   private EventCursor head;
   private EventCursor floor;
   private long floorFiredNanos;
@@ -102,25 +101,16 @@ final class EventReplica {
     }
   }
 
-  /** Returns whether to deliver an event that arrived by gossip, and remembers it if so. */
+  /**
+   * Returns whether to deliver an event that arrived by gossip, and remembers it if so. A pull
+   * brings those that are too far ahead.
+   */
   boolean admitEarly(long number) {
-    boolean willBePulled = early.size() >= MAX_AHEAD && offered.position() > 0;
-    if (number <= Math.max(head.number(), highestForgotten) || willBePulled || !early.add(number)) {
-      return false;
-    }
-    if (early.size() > MAX_AHEAD) { // the head of a sender before 0.5.0 never advances
-      highestForgotten = early.removeFirst();
-    }
-    return true;
+    return number > head.number() && early.size() < MAX_AHEAD && early.add(number);
   }
 
   boolean deliveredEarly(UserItem item) {
     return early.contains(item.number());
-  }
-
-  /** Whether it is no longer known if gossip delivered this event. */
-  boolean isInDoubt(UserItem item) {
-    return item.number() > 0 && item.number() <= highestForgotten;
   }
 
   void buffer(long position, Entry entry) {

@@ -122,7 +122,7 @@ final class EventStore {
 
   private void deliver(Step step, NodeId sender, EventReplica stream, UserItem item) {
     MemberEntry owner = members.getOrExpired(stream.owner);
-    if (owner == null || stream.isInDoubt(item)) {
+    if (owner == null) {
       reportGap(step, stream, 1);
       return;
     }

@@ -79,13 +79,8 @@ final class EventSync {
     this.outbox = new EventOutbox(members, outbox, schedule);
   }
 
-  /** Whether every present peer is known to pull the events that are not gossiped. */
-  boolean reachesAll(Step step) {
-    return window != null && window.allPull(step);
-  }
-
-  boolean delivered(long nowNanos) {
-    return window == null || window.delivered(nowNanos);
+  boolean delivered() {
+    return window == null || window.delivered();
   }
 
   /** Returns why no event can be accepted now, or an empty string. */
@@ -117,12 +112,6 @@ final class EventSync {
     schedule.eventStreams = true;
     EventReplica stream = store.replica(step, event.owner(), event.generation());
     return stream != null && stream.admitEarly(event.number());
-  }
-
-  /** Whether the event's stream has been offered, so that it arrives without gossip too. */
-  boolean isOffered(UserItem event) {
-    EventReplica stream = store.find(event.owner(), event.generation());
-    return stream != null && stream.offered().position() > 0;
   }
 
   void receive(Step step, MemberEntry peer, Body.OfEvents message) {

@@ -413,8 +413,8 @@ public final class GossipCore {
   }
 
   /** Whether the present peers have acknowledged this node's user events. */
-  public boolean eventsDelivered(long nowNanos) {
-    return events.delivered(nowNanos);
+  public boolean eventsDelivered() {
+    return events.delivered();
   }
 
   private OwnerRecords own() {

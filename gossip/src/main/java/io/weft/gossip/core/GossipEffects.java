@@ -31,15 +31,6 @@ public interface GossipEffects {
   default void retryProbe(NodeId target, Supplier<byte[]> ping) {}
 
   /**
-   * Whether late acks raise the probe timeout of a member that only its link reaches. Embedded
-   * members leave this off, because it would change what their users' recorded simulation seeds
-   * replay.
-   */
-  default boolean adaptsToSlowLinks() {
-    return false;
-  }
-
-  /**
    * A suspect is slow to refute. The host may try a TCP connection to it, and report the result
    * with {@link GossipCore#portOpen} or {@link GossipCore#portSilent}.
    */
@@ -54,8 +45,7 @@ public interface GossipEffects {
   }
 
   /**
-   * The wall clock, by which members take turns to probe each other. Embedded members have none,
-   * because it would change what their users' recorded simulation seeds replay.
+   * The wall clock, by which members take turns to probe each other, if the host has one.
    */
   default OptionalLong wallMillis() {
     return OptionalLong.empty();
@@ -109,11 +99,6 @@ public interface GossipEffects {
 
   /** Whether to trust this peer only about itself. Requires {@link #authenticatesSenders}. */
   default boolean isRestricted(NodeId peer) {
-    return false;
-  }
-
-  /** Whether {@linkplain #isRestricted restricted} peers are known to run 0.5.0 or later. */
-  default boolean restrictedPeersPullEvents() {
     return false;
   }
 

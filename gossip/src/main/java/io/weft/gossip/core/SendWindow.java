@@ -36,14 +36,18 @@ final class SendWindow {
 
   private static final class Peer {
     final long generation;
-    boolean responded;
+
+    /** The head when the peer appeared. Its lag in earlier events holds back no sender. */
+    final long start;
+
     long acknowledged;
     long progressNanos = Long.MIN_VALUE;
     long offerNanos = Long.MIN_VALUE;
     int doublings;
 
-    Peer(long generation) {
+    Peer(long generation, long start) {
       this.generation = generation;
+      this.start = start;
     }
   }
 
@@ -57,11 +61,13 @@ final class SendWindow {
   SendWindow(Members members, EventReplica stream) {
     this.members = members;
     this.stream = stream;
+    for (MemberEntry member : members.index().present()) {
+      peers.put(member.id(), new Peer(member.item.generation(), 0));
+    }
   }
 
   void acknowledge(Step step, MemberEntry member, long position) {
     Peer peer = peer(member);
-    peer.responded = true;
     if (position > peer.acknowledged) {
       peer.acknowledged = Math.min(position, stream.head().position());
       peer.progressNanos = step.nowNanos();
@@ -70,26 +76,10 @@ final class SendWindow {
     }
   }
 
-  /** False while some peer may depend on gossip alone, as those before 0.5.0 do. */
-  boolean allPull(Step step) {
-    // A restricted peer must not limit the sender to gossip by posing as an old one.
-    boolean known = step.out().restrictedPeersPullEvents();
-    return members.index().present().stream()
-        .allMatch(
-            member -> peer(member).responded || (known && step.out().isRestricted(member.id())));
-  }
-
-  /**
-   * Whether every present peer has acknowledged the retained events. A peer that has never
-   * responded may be older than 0.5.0, so it counts only while the last event is recent.
-   */
-  boolean delivered(long nowNanos) {
-    long stalledNanos = nowNanos - STALL_MILLIS * Step.NANOS_PER_MILLI;
-    boolean recent = stream.firedAfter(stream.head().position(), stalledNanos);
+  /** Whether every present peer has acknowledged the retained events. */
+  boolean delivered() {
     return stream.size() == 0
-        || members.index().present().stream()
-            .map(this::peer)
-            .noneMatch(peer -> lag(peer) > 0 && (peer.responded || recent));
+        || members.index().present().stream().noneMatch(member -> lag(peer(member)) > 0);
   }
 
   /** Returns a peer that must catch up before another event is accepted. */
@@ -108,8 +98,9 @@ final class SendWindow {
     long stalledNanos = step.in(-STALL_MILLIS);
     for (MemberEntry member : members.index().present()) {
       Peer peer = peer(member);
-      if (peer.responded && lag(peer) >= MAX_UNACKNOWLEDGED) {
-        boolean recent = stream.firedAfter(peer.acknowledged + 1, stalledNanos);
+      long position = Math.max(peer.acknowledged, peer.start);
+      if (stream.head().position() - position >= MAX_UNACKNOWLEDGED) {
+        boolean recent = stream.firedAfter(position + 1, stalledNanos);
         // A restricted peer must not slow the sender by acknowledging one event at a time.
         if (step.out().isRestricted(member.id())
             ? includeRestricted && recent
@@ -172,8 +163,9 @@ final class SendWindow {
 
   private Peer peer(MemberEntry member) {
     long generation = member.item.generation();
+    long start = stream.head().position();
     return peers.compute(
         member.id(),
-        (id, old) -> old != null && old.generation == generation ? old : new Peer(generation));
+        (id, old) -> old != null && old.generation == generation ? old : new Peer(generation, start));
   }
 }

@@ -53,9 +53,7 @@ final class UserTraffic {
 
   void fire(Step step, GossipInput.FireEvent event) {
     MemberItem self = members.self();
-    boolean gossipFull = broadcasts.full(self.id(), /* queries= */ false);
-    int bytes = UserItem.bytes(event.name(), event.payload().length, null);
-    String why = rejection(bytes, gossipFull && !events.reachesAll(step));
+    String why = sizeRejection(UserItem.bytes(event.name(), event.payload().length, null));
     if (why.isEmpty()) {
       why = events.rejection(step);
     }
@@ -64,7 +62,7 @@ final class UserTraffic {
       return;
     }
     UserItem item =
-        gossipFull
+        broadcasts.full(self.id(), /* queries= */ false)
             ? broadcasts.withoutGossip(self.id(), self.generation(), event.name(), event.payload())
             : broadcast(event.name(), event.payload(), null);
     events.publish(step, item);
@@ -78,10 +76,10 @@ final class UserTraffic {
   void query(Step step, GossipInput.Ask ask) {
     long timeout = ask.timeoutMillis() == 0 ? defaultTimeoutMillis() : ask.timeoutMillis();
     UserItem.Asking asking = asking(timeout, ask);
-    String why =
-        rejection(
-            UserItem.bytes(ask.name(), ask.payload().length, asking),
-            broadcasts.full(members.self().id(), /* queries= */ true));
+    String why = sizeRejection(UserItem.bytes(ask.name(), ask.payload().length, asking));
+    if (why.isEmpty() && broadcasts.full(members.self().id(), /* queries= */ true)) {
+      why = "this member already has " + Broadcasts.MAX_UNSENT + " queries queued; try again in a second";
+    }
     if (why.isEmpty() && queries.full()) {
       why =
           "this member already has "
@@ -124,7 +122,7 @@ final class UserTraffic {
   }
 
   /** Returns an empty string if the item can be sent. */
-  private String rejection(int bytes, boolean queueFull) {
+  private String sizeRejection(int bytes) {
     int limit = Math.min(UserItem.MAX_BYTES, config.datagramBudgetBytes() - Broadcasts.FRAME_BYTES);
     if (bytes > limit) {
       return "the message has "
@@ -134,11 +132,7 @@ final class UserTraffic {
           + " bytes allow at most "
           + limit;
     }
-    return queueFull
-        ? "this member already has "
-            + Broadcasts.MAX_UNSENT
-            + " events queued; try again in a second"
-        : "";
+    return "";
   }
 
   private UserItem broadcast(String name, byte[] payload, UserItem.@Nullable Asking asking) {
@@ -173,8 +167,9 @@ final class UserTraffic {
     }
   }
 
+  /** An event needs no hint, because its sender offers it to every member. */
   private void hint(NodeId sender, UserItem item) {
-    if (item.asking() != null || !events.isOffered(item)) {
+    if (item.asking() != null) {
       long owner = Body.Ping.mark(item.owner());
       var held = new Body.Holdings.Held(owner, item.generation(), List.of(item.number()));
       broadcasts.missing(List.of(held)).forEach(missing -> hints.add(sender, missing));

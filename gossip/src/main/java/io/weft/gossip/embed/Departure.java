@@ -86,13 +86,13 @@ final class Departure {
     if (phase == Phase.HANDLERS && (now >= deadlineNanos || handlersDone())) {
       phase = Phase.DELIVERY;
     }
-    if (phase == Phase.DELIVERY && (now >= deadlineNanos || delivered(now))) {
-      if (!handlersDone() || !delivered(now)) {
+    if (phase == Phase.DELIVERY && (now >= deadlineNanos || delivered())) {
+      if (!handlersDone() || !delivered()) {
         LOG.warn(
             "event=drain-incomplete handlers-done={} events-delivered={} messages-delivered={}"
                 + " remedy=\"raise Builder.drainTimeout\"",
             handlersDone(),
-            gossip.eventsDelivered(now),
+            gossip.eventsDelivered(),
             !requests.hasOneWayMessages());
       }
       enter(Phase.ANNOUNCING, Long.MAX_VALUE);
@@ -120,8 +120,8 @@ final class Departure {
     return handlers.onlyLeaversRun() && requests.responded(handlers::isLeaver);
   }
 
-  private boolean delivered(long now) {
-    return gossip.eventsDelivered(now) && !requests.hasOneWayMessages();
+  private boolean delivered() {
+    return gossip.eventsDelivered() && !requests.hasOneWayMessages();
   }
 
   private void enter(Phase next, long untilNanos) {

@@ -335,7 +335,6 @@ final class MemberCore {
     } else if (peer == null || channel != Channel.GOSSIP) {
       countDropped("FOREIGN_MESSAGE");
     } else {
-      requests.onGossip(linkId, payload);
       step(nowNanos, new GossipInput.LinkMessage(peer, payload));
     }
   }

@@ -351,7 +351,7 @@ public final class Membership implements AutoCloseable {
    * of {@link #request}.
    *
    * @return a future that completes once the member has accepted the message for its handler, which
-   *     may still be running; a 0.5.0 member confirms only when its handler ends. Otherwise it
+   *     may still be running. Otherwise it
    *     fails with {@link RequestException}, and {@link #dropped} counts {@code SEND_FAILED}
    * @throws IllegalArgumentException if an argument is invalid
    */

@@ -45,9 +45,6 @@ final class RequestCore {
 
     void send(long linkId, byte[] frame);
 
-    /** Finds out whether the peer ignored the hello, which leads to {@link #unsupported}. */
-    void probe(long linkId);
-
     /** Reports that the peer is closing the link, so that later requests need another. */
     void retired(long linkId);
 
@@ -133,7 +130,6 @@ final class RequestCore {
     UNUSED,
     HELLO_SENT,
     READY,
-    UNSUPPORTED,
     CLOSED
   }
 
@@ -209,13 +205,10 @@ final class RequestCore {
         message,
         outcome -> {
           oneWayMessages--;
-          // 0.5.0 reports a handler's failure, but the message has arrived all the same.
-          if (outcome instanceof Failure f && f.reason() != Reason.HANDLER_FAILED) {
+          if (outcome instanceof Failure) {
             out.dropped("SEND_FAILED");
-            done.accept(f);
-          } else {
-            done.accept(new Response(new byte[0]));
           }
+          done.accept(outcome);
         });
   }
 
@@ -257,10 +250,7 @@ final class RequestCore {
       } else if (link != null) {
         link.state = State.HELLO_SENT;
         out.send(link.id, new byte[0]);
-        out.probe(link.id);
       }
-    } else if (link.state == State.UNSUPPORTED) {
-      fail(call, Reason.UNSUPPORTED, "it runs Weft 0.4.0 or older; upgrade it, or use query()");
     } else if (link.state == State.READY) {
       call.link = link;
       link.outbound++;
@@ -325,20 +315,6 @@ final class RequestCore {
   /** Fails the requests that wait for a link to the peer. */
   void unreachable(NodeId peer, String cause) {
     calls(peer, null).forEach(call -> fail(call, Reason.UNREACHABLE, cause));
-  }
-
-  boolean awaitsHello(long linkId) {
-    Link link = links.get(linkId);
-    return link != null && link.state == State.HELLO_SENT;
-  }
-
-  /** Records that the peer has ignored the hello. */
-  void unsupported(long linkId) {
-    Link link = links.get(linkId);
-    if (link != null) {
-      link.state = State.UNSUPPORTED;
-      routeWaiting(link.peer);
-    }
   }
 
   void receive(long now, long linkId, byte[] frame) {

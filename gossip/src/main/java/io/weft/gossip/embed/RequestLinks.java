@@ -27,13 +27,6 @@ final class RequestLinks implements RequestCore.Effects {
   /** The link on which a member reaches itself. The transport's IDs are positive. */
   private static final long LOOPBACK = 0;
 
-  /**
-   * The sequence number of the ping that detects older releases, far above those of the failure
-   * detector.
-   */
-  private static final long PROBE_SEQUENCE = 1L << 62;
-
-  private final GossipCodec codec = new GossipCodec(1);
   private final RequestCore core = new RequestCore(this);
   private final GossipCore gossip;
   private final Transport transport;
@@ -101,29 +94,6 @@ final class RequestLinks implements RequestCore.Effects {
       loopback.addLast(frame);
     } else {
       transport.send(linkId, Channel.REQUEST, frame);
-    }
-  }
-
-  /**
-   * Follows the hello with a gossip ping. Releases up to 0.4.0 ignore the request channel but
-   * acknowledge the ping, and a link is ordered, so an ack before any hello identifies them.
-   */
-  @Override
-  public void probe(long linkId) {
-    if (linkId != LOOPBACK) {
-      Body ping = Body.Ping.to(null, PROBE_SEQUENCE + linkId);
-      transport.send(
-          linkId, Channel.GOSSIP, codec.encode(new Envelope(null, ping, List.of(), List.of())));
-    }
-  }
-
-  /** Checks whether a gossip message acknowledges the link's {@link #probe}. */
-  void onGossip(long linkId, byte[] payload) {
-    if (core.awaitsHello(linkId)
-        && codec.decode(payload) instanceof Decoded.Message message
-        && message.envelope().body() instanceof Body.Ack ack
-        && ack.sequence() == PROBE_SEQUENCE + linkId) {
-      core.unsupported(linkId);
     }
   }
 

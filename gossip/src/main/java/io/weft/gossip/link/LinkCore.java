@@ -77,17 +77,6 @@ public final class LinkCore {
     this.plan = new DialPlan(config, random);
   }
 
-  /**
-   * Returns this core.
-   *
-   * @deprecated duplicate links are always managed
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // the library does not depend on Error Prone
-  public LinkCore managingDuplicates() {
-    return this;
-  }
-
   /** Processes one input, then runs due timers. */
   public void step(long nowNanos, LinkInput input, LinkEffects out) {
     switch (input) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes event replication as fields of Holdings, which older members read as an empty offer. */
+/** Encodes event replication as fields of Holdings. */
 final class EventCodec {
   private EventCodec() {}
 

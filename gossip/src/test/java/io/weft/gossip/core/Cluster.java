@@ -33,7 +33,6 @@ final class Cluster {
   final RandomGenerator random;
   GossipConfig config = GossipConfig.defaults();
   boolean withLinks = true;
-  boolean adaptsToSlowLinks;
   final List<Node> nodes = new ArrayList<>();
   int largestDatagram;
 
@@ -143,7 +142,7 @@ final class Cluster {
     final TreeMap<Long, NodeId> peers = new TreeMap<>();
     final List<EventGap> gaps = new ArrayList<>();
 
-    /** Whether it sends no offers, requests or batches by datagram, as before 0.5.0. */
+    /** Whether it sends no offers, requests or batches. */
     boolean ignoresEventStreams;
 
     boolean dead;
@@ -246,9 +245,13 @@ final class Cluster {
       }
     }
 
+    private boolean ignores(byte[] payload) {
+      return ignoresEventStreams && Hearsay.read(payload).body() instanceof Body.OfEvents;
+    }
+
     @Override
     public void sendDatagram(PeerAddress to, byte[] payload) {
-      if (ignoresEventStreams && Hearsay.read(payload).body() instanceof Body.OfEvents) {
+      if (ignores(payload)) {
         return;
       }
       largestDatagram = Math.max(largestDatagram, payload.length);
@@ -262,11 +265,6 @@ final class Cluster {
     }
 
     @Override
-    public boolean adaptsToSlowLinks() {
-      return adaptsToSlowLinks;
-    }
-
-    @Override
     public boolean authenticatesSenders() {
       return !workers.isEmpty();
     }
@@ -277,11 +275,6 @@ final class Cluster {
     }
 
     @Override
-    public boolean restrictedPeersPullEvents() {
-      return true;
-    }
-
-    @Override
     public void eventsMissed(EventGap gap) {
       gaps.add(gap);
     }
@@ -289,7 +282,7 @@ final class Cluster {
     @Override
     public void sendLink(NodeId to, byte[] payload) {
       long link = links.linkOf(to);
-      if (link >= 0) {
+      if (link >= 0 && !ignores(payload)) {
         transport.send(link, Channel.GOSSIP, payload);
       }
     }

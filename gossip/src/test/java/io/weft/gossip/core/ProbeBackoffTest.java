@@ -15,7 +15,6 @@ class ProbeBackoffTest {
   private static Cluster slowPair(Path path) {
     Cluster cluster = new Cluster(1);
     cluster.withLinks = path == Path.LINK;
-    cluster.adaptsToSlowLinks = true;
     cluster.start(2).seconds(10);
     switch (path) {
       case RELAY -> cluster.relayed = true;

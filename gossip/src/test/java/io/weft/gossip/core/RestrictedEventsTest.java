@@ -205,11 +205,9 @@ class RestrictedEventsTest {
     assertThat(cluster.get(RECEIVER).heard()).hasSize(3_001).doesNotHaveDuplicates();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void eventsAndQueriesReachEveryWorker(boolean senderHasStreams) {
+  @Test
+  void eventsAndQueriesReachEveryWorker() {
     start(30);
-    cluster.get(SENDER).ignoresEventStreams = !senderHasStreams;
 
     cluster.get(SENDER).fire("real");
     query(SENDER);

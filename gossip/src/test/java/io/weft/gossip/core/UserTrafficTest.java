@@ -166,13 +166,12 @@ class UserTrafficTest {
     }
     cluster.get(2).fire("small");
     cluster.seconds(5);
-    // A message may go out meanwhile, which makes room for one or two.
     long taken = cluster.get(1).events.stream().filter(GossipEvent.Fired.class::isInstance).count();
-    assertThat(taken).isBetween((long) Broadcasts.MAX_UNSENT, Broadcasts.MAX_UNSENT + 10L);
+    assertThat(taken).isEqualTo(SendWindow.MAX_UNACKNOWLEDGED);
     assertThat(
             cluster.get(1).events.stream().filter(GossipEvent.NotFired.class::isInstance).toList())
         .hasSize(2_000 - (int) taken)
-        .allSatisfy(e -> assertThat(e.cause()).contains("already has 64 events queued"));
+        .allSatisfy(e -> assertThat(e.cause()).contains("has not acknowledged the last 1024"));
     for (Cluster.Node node : cluster.nodes) {
       assertThat(node.heard()).contains("small");
     }
@@ -181,6 +180,34 @@ class UserTrafficTest {
       assertThat(node.heard()).hasSize((int) taken + 1).doesNotHaveDuplicates();
     }
     assertThat(cluster.largestDatagram).isLessThanOrEqualTo(1_200);
+  }
+
+  @Test
+  void aNewMemberHoldsTheSenderBackOnlyForEventsSinceItJoined() { // INV-EVT-1
+    Cluster cluster = grown(7, 2);
+    Cluster.Node sender = cluster.get(1);
+    for (int i = 0; i < 2_000; i++) {
+      sender.fire("earlier");
+      cluster.seconds(0.01);
+    }
+    cluster.seconds(60);
+    Cluster.Node joiner = cluster.node(3, 1_000, Cluster.address(3));
+    joiner.ignoresEventStreams = true;
+    joiner.join(Cluster.address(1));
+    cluster.seconds(5);
+
+    for (int i = 0; i < 2_000; i++) {
+      sender.fire("e" + i);
+      cluster.seconds(0.005);
+    }
+    var accepted = sender.heard().stream().filter(name -> !name.equals("earlier")).toList();
+    assertThat(accepted).hasSize(SendWindow.MAX_UNACKNOWLEDGED);
+    assertThat(sender.core.eventsDelivered()).isFalse();
+
+    joiner.ignoresEventStreams = false;
+    cluster.seconds(30);
+    assertThat(joiner.heard()).containsExactlyInAnyOrderElementsOf(accepted);
+    assertThat(sender.core.eventsDelivered()).isTrue();
   }
 
   @Test

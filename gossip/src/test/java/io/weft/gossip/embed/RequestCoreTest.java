@@ -45,9 +45,6 @@ class RequestCoreTest {
     }
 
     @Override
-    public void probe(long linkId) {}
-
-    @Override
     public void close(long linkId) {
       log.add("close");
     }

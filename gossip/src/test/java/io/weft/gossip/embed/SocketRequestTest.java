@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -176,14 +177,19 @@ class SocketRequestTest {
   @Test
   @Tag("ci")
   void memberOfTheLastReleaseResponds(@TempDir Path directory) throws Exception {
-    assertReleasedMemberFails(directory, "WEFT_RELEASED", Reason.NO_HANDLER, "echo");
-  }
-
-  @Test
-  @Tag("slow")
-  void memberOfRelease040IsReportedAsUnsupported(@TempDir Path directory) throws Exception {
-    assertReleasedMemberFails(
-        directory, "WEFT_FOURTH_RELEASE", Reason.UNSUPPORTED, "0.4.0", "upgrade", "not delivered");
+    Process old = startReleased(directory, "member.join(args[1]);");
+    try {
+      NodeId id = awaitMember("old");
+      for (Membership from : List.of(client, client, server)) { // a seed link twice, then a new one
+        while (from.members().size() < 3) {
+          Thread.sleep(20);
+        }
+        assertThat(failure(from.request(id, "echo", SMALL, TIMEOUT), Reason.NO_HANDLER))
+            .contains("echo");
+      }
+    } finally {
+      old.destroyForcibly().waitFor();
+    }
   }
 
   @Test
@@ -204,14 +210,15 @@ class SocketRequestTest {
     String program =
         """
         var timeout = Duration.ofMinutes(2);
-        var events = new CountDownLatch(50);
+        var events = new CountDownLatch(1_000);
         var told = new CompletableFuture<io.weft.gossip.Request>();
-        member.listenEvents(event -> events.countDown());
+        member.listenEvents(event -> { if (event.name().equals("evict")) events.countDown(); });
         member.handle("go", r -> { told.complete(r); return CompletableFuture.completedFuture(new byte[9]); });
         member.join(args[1]);
         var server = told.get().from();
         while (member.members().size() < 3) Thread.sleep(20);
         var client = member.members().stream().filter(m -> m.name().equals("client")).findAny().get().id();
+        for (int i = 0; i < 50; i++) member.event("ready", new byte[0]);
         var work = member.request(server, "work", new byte[0], timeout);
         Throwable error = null;
         while (error == null) error = member.request(server, "echo", new byte[0], timeout).handle((r, e) -> e).get();
@@ -219,14 +226,17 @@ class SocketRequestTest {
         events.await();
         member.request(client, "result", work.get(), timeout);
         """;
-    Process old = startReleased(directory, "WEFT_RELEASED", program);
+    CountDownLatch ready = new CountDownLatch(50);
+    server.listenEvents(_ -> ready.countDown());
+    Process old = startReleased(directory, program);
     try {
       while (server.member("old").isEmpty()) {
         Thread.sleep(20);
       }
       server.send(server.member("old").orElseThrow().id(), "go", SMALL, TIMEOUT).get();
       started.get();
-      for (int i = 0; i < 50; i++) {
+      ready.await();
+      for (int i = 0; i < 1_000; i++) { // most are too many for gossip, and must be pulled
         server.event("evict", SMALL);
       }
       Thread leaving = Thread.startVirtualThread(server::leave);
@@ -244,13 +254,13 @@ class SocketRequestTest {
     return completedFuture(SMALL);
   }
 
-  /** Starts the member "old" of a release, whose program gets the client's address as args[1]. */
-  private Process startReleased(Path directory, String variable, String program) throws Exception {
-    String launcher = System.getenv().getOrDefault(variable, "");
+  /** Starts the member "old" of the last release, whose program gets the client's address as args[1]. */
+  private Process startReleased(Path directory, String program) throws Exception {
+    String launcher = System.getenv().getOrDefault("WEFT_RELEASED", "");
     new Prerequisite("released")
-        .require(!launcher.isEmpty(), "set " + variable + " to that release's launcher");
+        .require(!launcher.isEmpty(), "set WEFT_RELEASED to the last release's launcher");
     Path libraries = Path.of(launcher).resolveSibling("target/dist/lib");
-    assertThat(libraries).as("the build of " + variable).isDirectory();
+    assertThat(libraries).as("the build of WEFT_RELEASED").isDirectory();
     Path source =
         Files.writeString(
             directory.resolve("Old.java"),
@@ -277,21 +287,5 @@ class SocketRequestTest {
         .redirectErrorStream(true)
         .redirectOutput(directory.resolve("log").toFile())
         .start();
-  }
-
-  private void assertReleasedMemberFails(
-      Path directory, String variable, Reason reason, String... message) throws Exception {
-    Process old = startReleased(directory, variable, "member.join(args[1]);");
-    try {
-      NodeId id = awaitMember("old");
-      for (Membership from : List.of(client, client, server)) { // a seed link twice, then a new one
-        while (from.members().size() < 3) {
-          Thread.sleep(20);
-        }
-        assertThat(failure(from.request(id, "echo", SMALL, TIMEOUT), reason)).contains(message);
-      }
-    } finally {
-      old.destroyForcibly().waitFor();
-    }
   }
 }

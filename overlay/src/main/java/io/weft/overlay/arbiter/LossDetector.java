@@ -26,15 +26,6 @@ final class LossDetector {
    */
   Roster check(
       long now, Roster roster, Set<NodeId> live, UnaryOperator<String> nodeUid, boolean thorough) {
-    SortedSet<String> occupied = new TreeSet<>();
-    roster
-        .hosts()
-        .forEach(
-            (id, entry) -> {
-              if (live.contains(id)) {
-                occupied.add(entry.node());
-              }
-            });
     SortedMap<String, Long> missing = new TreeMap<>();
     List<NodeId> gone = new ArrayList<>();
     for (var host : roster.hosts().entrySet()) {
@@ -42,9 +33,7 @@ final class LossDetector {
       if (live.contains(host.getKey())) {
         continue;
       }
-      if (occupied.contains(node)) { // an older agent does not remove its predecessor
-        gone.add(host.getKey());
-      } else if (isMissing(node, nodeUid)) {
+      if (isMissing(node, nodeUid)) {
         long since = missingSince.getOrDefault(node, now);
         missing.put(node, since);
         if (now - since >= GRACE_NANOS) {

@@ -368,8 +368,7 @@ final class PeerKeys {
     ExchangeId exchange = shared.nextExchange();
     int spi = shared.spis().allocate();
     KeyExchange.Offer secret = shared.exchange().offer();
-    // Older releases drop offers with a CPU count, so eventually retry without one.
-    int processors = failures < MAX_SENDS ? shared.config().processors() : 0;
+    int processors = shared.config().processors();
     byte[] message = new Offer(exchange, spi, outboundSpi, processors, secret.share()).encode();
     failures++;
     offering =

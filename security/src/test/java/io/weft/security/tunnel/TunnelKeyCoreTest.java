@@ -548,19 +548,4 @@ class TunnelKeyCoreTest {
       assertThat(Integer.lowestOneBit(keys.spi())).as("room for their SPIs").isGreaterThan(both);
     }
   }
-
-  @Test
-  void aPeerThatCannotReadAnOfferWithProcessorsGetsOneWithout() {
-    KeyExchange exchange = new HybridExchange();
-    TwoHosts two = new TwoHosts(TunnelKeyConfig.defaults(), exchange);
-    two.low.core =
-        new TunnelKeyCore(LOW, TunnelKeyConfig.forProcessors(4), exchange, new SplittableRandom(1));
-    two.bothUp();
-    while (!two.high.hasOutbound && two.nowNanos < 60 * TwoHosts.SECOND) {
-      two.toNextDeadline();
-      two.wire.removeIf(letter -> letter.payload()[1] > 4);
-      two.deliverAll();
-    }
-    two.assertSettled();
-  }
 }

@@ -65,9 +65,6 @@ public final class GossipController implements Controller {
   /** The least that a link message costs, which limits their number. */
   private static final int MESSAGE_KIB = 10;
 
-  /** The feature level of 0.5.0, since which every host pulls user events. */
-  private static final int EVENT_STREAMS_LEVEL = 5;
-
   private final HostContext context;
   private final PeerAccess access;
   private final GossipAuthenticator authenticator;
@@ -103,11 +100,6 @@ public final class GossipController implements Controller {
         @Override
         public void retryProbe(NodeId target, Supplier<byte[]> ping) {
           core.member(target).ifPresent(member -> router.retryProbe(member, ping));
-        }
-
-        @Override
-        public boolean adaptsToSlowLinks() {
-          return true;
         }
 
         @Override
@@ -162,11 +154,6 @@ public final class GossipController implements Controller {
         @Override
         public boolean isRestricted(NodeId peer) {
           return access.hasWorkers() && !access.isAdmin(peer);
-        }
-
-        @Override
-        public boolean restrictedPeersPullEvents() {
-          return replica.view().featureLevel() >= EVENT_STREAMS_LEVEL;
         }
 
         @Override

@@ -5,7 +5,7 @@ import io.weft.overlay.registry.atomix.proto.AppendCall;
 import io.weft.overlay.registry.atomix.proto.AppendReply;
 import java.util.concurrent.CompletableFuture;
 
-/** A protocol in fields of appends that Atomix never sees, and that older releases ignore. */
+/** A protocol in fields of appends that Atomix never sees. */
 interface AppendExtension {
   /** The leader is about to send an append. */
   void onSend(MemberId to, AppendCall.Builder call);

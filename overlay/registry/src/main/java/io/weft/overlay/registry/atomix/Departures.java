@@ -56,8 +56,8 @@ final class Departures {
     if (!isMember(member)) {
       return confirmRemoved(member);
     }
-    // The request may predate the member's last join. Older releases send 0.
-    if (knownIndex != 0 && knownIndex < configuration().index()) {
+    // The request may predate the member's last join.
+    if (knownIndex < configuration().index()) {
       return CompletableFuture.completedFuture(
           withCommitted(refusal(RaftError.Type.CONFIGURATION_ERROR)));
     }

@@ -119,7 +119,7 @@ final class Quiescence {
    * Handles the outcome of an append.
    *
    * @param idle whether it was marked as idle
-   * @param toleratedMillis 0 after a failure or timeout, and from older releases
+   * @param toleratedMillis 0 after a failure or timeout
    */
   void onResponse(long nowNanos, String follower, boolean idle, long toleratedMillis) {
     if (toleratedMillis < idleMillis) {

@@ -156,8 +156,7 @@ final class Receiver {
         calls.onHeartbeat(from, idle);
         yieldedTerm = -1;
         long leaderMillis = Bounds.count(frame.getAppend().getTimeMillis(), "time");
-        // Older releases send 0.
-        if (leaderMillis > 0 && request.term() >= raft.getTerm()) {
+        if (request.term() >= raft.getTerm()) {
           runtime.heard(leaderMillis);
         }
         respond(

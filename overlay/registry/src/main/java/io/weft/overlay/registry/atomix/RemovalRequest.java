@@ -15,12 +15,6 @@ import java.util.function.Function;
  * so each names a committed index, and the leader rejects it if membership has changed since.
  */
 final class RemovalRequest {
-  /**
-   * The lowest index that a request names. No member joins at the first entry, and 0 would match
-   * any configuration.
-   */
-  private static final long FIRST_INDEX = 1;
-
   private final RaftMember member;
   private final CompletableFuture<Forgotten> removed;
   private long knownIndex;
@@ -36,7 +30,7 @@ final class RemovalRequest {
     this.member =
         new DefaultRaftMember(
             Members.id(node), RaftMember.Type.ACTIVE, Instant.ofEpochMilli(wallMillis));
-    this.knownIndex = Math.max(FIRST_INDEX, committedIndex);
+    this.knownIndex = committedIndex;
     this.removed = removed;
   }
 

@@ -178,7 +178,7 @@ class EngineInVirtualTimeTest {
 
   @Test
   void aLeaderThatLeavesAndASurvivorThatCrashesAtOnceDoNotStrandTheCluster() {
-    cluster.tap = (_, frame) -> LeaderTransferTest.withoutNewFields(frame);
+    cluster.tap = (_, frame) -> LeaderTransferTest.withoutTransfer(frame);
     cluster.grown(2);
     cluster.submit(cluster.get(1), "a");
     Node leader = cluster.leader();
@@ -366,7 +366,7 @@ class EngineInVirtualTimeTest {
   @Test
   void aLeaderThatLeavesIsGoneOnlyWhenTheRestHasAMajorityOfItsOwnINVRAFT1() {
     cluster = new VirtualCluster(44).grown(3);
-    cluster.tap = (_, frame) -> LeaderTransferTest.withoutNewFields(frame);
+    cluster.tap = (_, frame) -> LeaderTransferTest.withoutTransfer(frame);
     Node leaving = cluster.leader();
     int cut =
         cluster.nodes.keySet().stream()

@@ -145,7 +145,7 @@ class LateLeaveRequestTest {
   }
 
   @Test
-  void legacyLeaveRequestWithoutAnIndexIsGranted() {
+  void aLeaveRequestWithoutAnIndexIsRefused() {
     cluster.kill(3);
     MembershipCall.Builder request =
         MembershipCall.newBuilder()
@@ -156,6 +156,6 @@ class LateLeaveRequestTest {
         new Wish(3, SECOND, Frame.newBuilder().setVersion(1).setMembership(request).build()));
     cluster.world.run(1_000);
 
-    assertThat(voters()).containsExactly(FIRST, SECOND);
+    assertThat(voters()).containsExactly(FIRST, SECOND, THIRD);
   }
 }

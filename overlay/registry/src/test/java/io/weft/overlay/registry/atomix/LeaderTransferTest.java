@@ -109,30 +109,30 @@ class LeaderTransferTest {
   @Test
   void writesResumeAfterAFailedTransfer() {
     long term = start(3);
-    cluster.tap = (from, frame) -> from == 1 ? withoutNewFields(frame) : frame;
+    cluster.tap = (from, frame) -> from == 1 ? withoutTransfer(frame) : frame;
     cluster.await(cluster.get(1).engine.handOver());
     assertCommitsWithin(50);
     assertThat(term()).isEqualTo(term);
   }
 
   @Test
-  void anOlderReleaseIsNeverTheSuccessor() {
+  void aVoterThatAcceptsNoTransferIsNeverTheSuccessor() {
     start(3);
-    cluster.tap = (from, frame) -> from == 2 ? withoutNewFields(frame) : frame;
+    cluster.tap = (from, frame) -> from == 2 ? withoutTransfer(frame) : frame;
     write(1);
     cluster.await(cluster.get(1).engine.handOver());
     assertThat(cluster.get(3).leads()).isTrue();
   }
 
-  /** As an older release sends it, which takes no part in a transfer. */
-  static Frame withoutNewFields(Frame frame) {
-    Frame.Builder old = frame.toBuilder();
+  /** The frame as a voter sends it that takes no part in a transfer. */
+  static Frame withoutTransfer(Frame frame) {
+    Frame.Builder out = frame.toBuilder();
     if (frame.hasAppend()) {
-      old.getAppendBuilder().clearCampaign().clearSurvey();
+      out.getAppendBuilder().clearCampaign().clearSurvey();
     } else if (frame.hasAppendReply()) {
-      old.getAppendReplyBuilder().clearAcceptsTransfer().clearCommitMillis();
+      out.getAppendReplyBuilder().clearAcceptsTransfer().clearCommitMillis();
     }
-    return old.build();
+    return out.build();
   }
 
   private long start(int voters) {
