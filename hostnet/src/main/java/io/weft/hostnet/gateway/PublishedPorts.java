@@ -40,8 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards ports of the host to endpoints. Each has its own table, which the plugin can delete
- * while the agent is down. Version 0.2.0 stored no mappings, so a table that no plan names stays
- * until its endpoint is detached.
+ * while the agent is down. A table that no plan names stays until its endpoint is detached.
  */
 public final class PublishedPorts implements Manager {
 

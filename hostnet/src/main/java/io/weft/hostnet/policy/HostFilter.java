@@ -175,10 +175,6 @@ public final class HostFilter {
     rejected.retry();
   }
 
-  boolean inherited() {
-    return previous.leftTables() && !tables.adopted();
-  }
-
   public ApplyReport apply(DesiredState state) {
     return apply(state, state.policy());
   }

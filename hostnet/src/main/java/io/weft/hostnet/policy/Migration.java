@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over from filters inside endpoints' namespaces, which 0.1.0 and the fallback mode leave.
+ * Takes over from filters inside endpoints' namespaces, which endpoint mode leaves.
  * Such a filter decides alone until every host has reported, and is removed only once the host's
  * rules are in force.
  */

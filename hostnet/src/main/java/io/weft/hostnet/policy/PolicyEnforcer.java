@@ -44,9 +44,6 @@ public final class PolicyEnforcer {
   private volatile int unenforced;
   private volatile Runnable repairListener = () -> {};
 
-  /** Whether the host's tables are in use. Once true, it stays true. */
-  private volatile boolean active;
-
   /** An enforcer that does not look for connections older than a network's first policy. */
   public PolicyEnforcer(Kernel host, Supplier<KernelSupport> probe) {
     this(host, probe, _ -> List.of());
@@ -68,7 +65,6 @@ public final class PolicyEnforcer {
         onHost != null ? onHost.grants() : new DomainGrants(new SetContents(), List.of(), false);
     inEndpoints = new PortFilters(host);
     probes = new HostProbes(host.nftables());
-    active = onHost != null && onHost.inherited();
     if (onHost != null) { // the first plan must know which inherited grants have expired
       onHost.setTime(System.nanoTime());
     }
@@ -83,21 +79,18 @@ public final class PolicyEnforcer {
     }
     boolean wasHostSide = hostSide();
     followModules(state, depth);
-    active |= !desired.rollbackPossible();
     rejects.update(desired, kernel, hostSide());
     ApplyReport report =
-        onHost != null && active
+        onHost != null
             ? onHost.apply(state, planned.policy())
             : new ApplyReport(List.of(), List.of());
     if (!report.damage().isEmpty()) {
       repairListener.run();
     }
-    // After a rollback, 0.1.0 would never stop the holder.
-    if (onHost != null && active && !onHost.tables().ownedIsInherited()) {
-      holder().resume();
-    }
-    if (onHost == null || !active) {
+    if (onHost == null) {
       grants.update(planned.policy(), _ -> List.of());
+    } else if (!onHost.tables().ownedIsInherited()) {
+      holder().resume();
     }
     ApplyReport exemption = probes.apply(hostSide() ? DesiredPolicy.NONE : desired);
     if (!hostSide()) {
@@ -155,11 +148,6 @@ public final class PolicyEnforcer {
     return (onHost != null && hostSide())
         ? onHost.isStale(state.policy())
         : !state.settled().byDefault();
-  }
-
-  /** Whether the host's tables are still those that a previous agent left. */
-  public boolean rulesInherited() {
-    return onHost != null && onHost.inherited();
   }
 
   /**
@@ -230,18 +218,12 @@ public final class PolicyEnforcer {
 
   /** Whether policy is enforced on the host now. Thread-safe. */
   public boolean hostSide() {
-    return active && kernel.hostSide();
+    return kernel.hostSide();
   }
 
   /** The current gap in enforcement, if any. Thread-safe. */
   public Optional<KernelSupport.Weakness> weakness() {
-    return active
-        ? rejects.addTo(
-            kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness)))
-        : Optional.of(
-            new KernelSupport.Weakness(
-                "until feature level 2, policy is enforced inside each endpoint, without source checks or flows",
-                "upgrade every host"));
+    return rejects.addTo(kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness)));
   }
 
   /** The enforcement features that the kernel supports. */

@@ -74,10 +74,6 @@ final class PolicyTables {
     return Arrays.asList(new Copy(Table.inet(name)), new Copy(Table.bridge(name)));
   }
 
-  boolean adopted() {
-    return adopted;
-  }
-
   /** Returns whether it repaired the plain copy. */
   boolean apply(Layout desired, SetContents contents) {
     boolean repaired = false;

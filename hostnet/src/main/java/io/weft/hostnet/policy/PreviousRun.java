@@ -79,17 +79,7 @@ final class PreviousRun {
    * because the replica is used before it is saved.
    */
   boolean isAheadOf(DesiredPolicy desired) {
-    return revision > desired.revision() && isSameHost(desired);
-  }
-
-  /** Versions before 0.5.0 recorded no owner, so a surviving endpoint also counts as proof. */
-  private boolean isSameHost(DesiredPolicy desired) {
-    return (owner != 0 && owner == desired.owner())
-        || desired.networks().stream()
-            .anyMatch(
-                network ->
-                    network.ports().values().stream()
-                        .anyMatch(port -> had(SetNames.ports(network.vni()), port)));
+    return revision > desired.revision() && owner != 0 && owner == desired.owner();
   }
 
   /**

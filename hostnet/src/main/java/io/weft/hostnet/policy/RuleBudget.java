@@ -55,7 +55,6 @@ final class RuleBudget {
           new DesiredPolicy(
               desired.revision(),
               desired.networks().stream().map(this::fit).toList(),
-              desired.rollbackPossible(),
               desired.anyEgress(),
               desired.restored(),
               desired.owner(),

@@ -105,7 +105,7 @@ final class ServiceRuleset {
     Ruleset rules = new Ruleset(INET);
     // The map outlives the last split, because a chain can go only after its elements have.
     rules.declare(GROUPS);
-    repeatZones(rules, networks, zones);
+    zoneReplies(rules, networks, zones);
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
     rules.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_SERVICE_SNAT);
@@ -135,19 +135,15 @@ final class ServiceRuleset {
   }
 
   /**
-   * Sets the conntrack zones again after the policy tables. The policy tables of 0.2.0, which a
-   * rollback restores, omit networks without a policy.
+   * Sets the zone of replies to the exposed host, which the bridge has already translated. Tracked
+   * again in the host's zone, such a reply would clash with its own connection.
    */
-  private static void repeatZones(
+  private static void zoneReplies(
       Ruleset rules, List<ServiceNetwork> networks, Map<Integer, Integer> zones) {
     rules.chain("early", TableChange.PREROUTING, KernelIds.CHAIN_SERVICE_EARLY);
     for (ServiceNetwork network : networks) {
       Integer zone = zones.get(network.vni());
-      if (zone != null && !network.gateway()) {
-        rules.rule("early").inByName(network.bridge() + '\0').setConntrackZone(zone).accept();
-      } else if (zone != null) {
-        // The bridge has already translated a reply to the exposed host. Tracked again in the
-        // host's zone, the reply would clash with its own connection.
+      if (zone != null && network.gateway()) {
         for (boolean ipv6 : FAMILIES) {
           RuleWriter reply =
               rules.rule("early").inByName(DeviceNames.exposed(network.vni()) + '\0');

@@ -248,7 +248,7 @@ class BandwidthManagerTest {
             PersistentMap.empty(),
             PersistentMap.empty(),
             List.of());
-    policy = new DesiredPolicy(0, List.of(unknown), true, false);
+    policy = new DesiredPolicy(0, List.of(unknown), false);
     enforce(Bandwidth.UNLIMITED);
     assertThat(qdiscs()).isEqualTo(before);
     policy = DesiredPolicy.NONE;

@@ -128,7 +128,7 @@ abstract class HostNetworkingContract {
     var filter = new FilterNetwork(7, true, List.of(), ports, owners, List.of(), preserved);
     return new DesiredState(
             InetAddress.ofLiteral("10.99.0.1"), List.of(network), List.of(), settled)
-        .withPolicy(new DesiredPolicy(1, List.of(filter), false, false))
+        .withPolicy(new DesiredPolicy(1, List.of(filter), false))
         .withServices(services)
         .withPublished(published);
   }

@@ -39,7 +39,7 @@ class AddressFenceTest {
   }
 
   @Test
-  void nothingIsHeldWhileTheHostMayReturnToTheFirstRelease() throws Exception {
+  void theFenceIsHeldFromTheFirstPassOfPolicy() throws Exception {
     DesiredState desired =
         DesiredState.empty(InetAddress.getLoopbackAddress()).withExpiry(new AddressExpiry(1));
     try (NetworkNamespace host = Namespaces.create();
@@ -48,16 +48,12 @@ class AddressFenceTest {
       enforcer.holder().limitTo(TableHolder.Scope.ALWAYS);
       AddressFence fence = new AddressFence(kernel.nftables(), enforcer.holder());
       try {
-        for (boolean rollback : List.of(true, false)) {
-          DesiredState state = desired.withPolicy(new DesiredPolicy(1, List.of(), rollback, false));
-          host.run(
-              () -> {
-                fence.apply(state, ReconcileDepth.DRIFT);
-                enforcer.apply(state, ReconcileDepth.DRIFT);
-              });
-          String tables = Namespaces.sh(host, "nft list tables");
-          assertThat(tables.contains("-owned")).as(tables).isEqualTo(!rollback);
-        }
+        host.run(
+            () -> {
+              fence.apply(desired, ReconcileDepth.DRIFT);
+              enforcer.apply(desired, ReconcileDepth.DRIFT);
+            });
+        assertThat(Namespaces.sh(host, "nft list tables")).contains("weft-expiry-owned");
       } finally {
         host.run(TableHolder::stopAll);
       }

@@ -109,6 +109,6 @@ class UnfilteredPortsTest {
             FilterNetwork.empty(7).addresses(),
             List.of(),
             PersistentMap.empty());
-    return new DesiredPolicy(1, List.of(network), false, false);
+    return new DesiredPolicy(1, List.of(network), false);
   }
 }

@@ -30,6 +30,6 @@ class PreviousRunTest {
   }
 
   private static DesiredPolicy plan(long owner, long revision) {
-    return new DesiredPolicy(revision, List.of(), false, false, Set.of(), owner, false);
+    return new DesiredPolicy(revision, List.of(), false, Set.of(), owner, false);
   }
 }

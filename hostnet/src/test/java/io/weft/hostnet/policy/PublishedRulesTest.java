@@ -95,7 +95,7 @@ class PublishedRulesTest {
   }
 
   private void apply(FilterNetwork... networks) {
-    apply(new DesiredPolicy(1, List.of(networks), false, false, Set.of(), 0, false, true));
+    apply(new DesiredPolicy(1, List.of(networks), false, Set.of(), 0, false, true));
   }
 
   /** The policy admits the office, and a range that has both gateways' addresses. */
@@ -213,7 +213,7 @@ class PublishedRulesTest {
     FilterNetwork n = network(false);
     var routed =
         new FilterNetwork(1, true, List.of(), n.ports(), n.addresses(), n.gateway(), n.preserved());
-    apply(new DesiredPolicy(1, List.of(routed), false, false));
+    apply(new DesiredPolicy(1, List.of(routed), false));
     assertThat(sh(host, "nft list tables")).contains("weft-policy").doesNotContain("-owned");
     apply(n);
     assertThat(sh(host, "nft list tables")).contains("bridge weft-policy-owned");

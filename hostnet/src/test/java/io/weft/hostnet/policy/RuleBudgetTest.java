@@ -60,6 +60,6 @@ class RuleBudgetTest {
     var network =
         new FilterNetwork(
             1, true, policies, ports, empty.addresses(), List.of(), empty.preserved());
-    return budget.fit(new DesiredPolicy(1, List.of(network), false, true)).networks().getFirst();
+    return budget.fit(new DesiredPolicy(1, List.of(network), true)).networks().getFirst();
   }
 }

@@ -168,7 +168,7 @@ class ServiceManagerTest {
             List.of(frontend),
             Optional.empty());
     return DesiredState.empty(InetAddress.getLoopbackAddress())
-        .withPolicy(new DesiredPolicy(0, List.of(FilterNetwork.empty(7)), false, false))
+        .withPolicy(new DesiredPolicy(0, List.of(FilterNetwork.empty(7)), false))
         .withServices(Optional.of(List.of(network)));
   }
 

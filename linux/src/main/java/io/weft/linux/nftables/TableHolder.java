@@ -39,11 +39,6 @@ public final class TableHolder {
   /** For a kernel without owned tables, and for a process that leaves no helper behind. */
   public static final TableHolder NONE = new TableHolder(null);
 
-  /**
-   * Releases up to 0.5.0 stop a holder only if they find this table, as they must in a rollback.
-   */
-  private static final Table MARKER = Table.bridge("weft-policy-owned");
-
   private static final String SUFFIX = "-owned";
   private static final Logger LOG = LoggerFactory.getLogger(TableHolder.class);
 
@@ -141,9 +136,10 @@ public final class TableHolder {
     if (socket == null) {
       return;
     }
-    if (needed ? users.add(user) : users.remove(user)) {
-      socket.commit(
-          MARKER, true, users.isEmpty() ? TableEditor::delete : table -> table.counter("held"));
+    if (needed) {
+      users.add(user);
+    } else {
+      users.remove(user);
     }
     tend(socket);
   }

@@ -77,7 +77,7 @@ public final class HostManagers implements AutoCloseable {
             id -> inputs.accept(new HostInput.Vanished(id)),
             List.of(bandwidth),
             policy,
-            new DriverManager(plane, enforcer::rulesInherited),
+            new DriverManager(plane),
             List.of(
                 new ServiceManager(kernel, BrNetfilterModule.onDemand()),
                 proxy,

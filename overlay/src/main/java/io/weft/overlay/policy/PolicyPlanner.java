@@ -79,7 +79,6 @@ public final class PolicyPlanner {
             new DesiredPolicy(
                 registry.policyRevision(),
                 planned,
-                !registry.supports(Capability.HOST_POLICY),
                 policies.hasEgress(),
                 restored,
                 owner,

@@ -5,6 +5,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.reconcile.TapLayout;
 import io.weft.vxlan.manager.ApplyReport;
 import java.util.List;
 import java.util.SortedMap;
@@ -27,7 +28,7 @@ final class ClearDataPlane implements DataPlane {
   private ClearDataPlane(DataPlaneConfig config, String why, Kernel host) {
     this.config = config;
     this.why = why;
-    networks = new NetworkApplier(host, VxlanFactory.IN_PLACE, config.vxlanPort());
+    networks = new NetworkApplier(host, VxlanFactory.IN_PLACE, config.vxlanPort(), TapLayout.NONE);
     probes = new ProbeNetwork(config, host);
   }
 

@@ -68,9 +68,6 @@ public interface DataPlane extends AutoCloseable {
   /** Lets the driver's nftables guard survive a flush. Apply plans on the holder's thread. */
   default void holdGuardsWith(TableHolder holder) {}
 
-  /** Postpones the first TAP ports, which an older release's policy rules do not match. */
-  default void deferTapPorts(boolean defer) {}
-
   /** Makes the next {@link #apply} dump the devices and compare everything. */
   default void resync() {}
 

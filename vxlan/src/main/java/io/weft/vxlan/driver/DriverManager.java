@@ -10,16 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Manages tunnels, bridges, VXLAN devices and their entries through a driver. */
 public final class DriverManager implements Manager {
   private final DataPlane plane;
-  private final BooleanSupplier rulesInherited;
   private @Nullable DesiredState last;
 
   public DriverManager(DataPlane plane) {
-    this(plane, () -> false);
-  }
-
-  /** {@code rulesInherited} is true while a previous agent's policy rules are in force. */
-  public DriverManager(DataPlane plane, BooleanSupplier rulesInherited) {
-    this.rulesInherited = rulesInherited;
     this.plane = plane;
   }
 
@@ -33,7 +26,6 @@ public final class DriverManager implements Manager {
     if (depth == ReconcileDepth.RESYNC) {
       plane.resync();
     }
-    plane.deferTapPorts(rulesInherited.getAsBoolean());
     boolean endpoints =
         depth == ReconcileDepth.CHANGES && last != null && desired.differsOnlyInEndpoints(last);
     last = desired;

@@ -17,6 +17,7 @@ import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.VxlanFactory;
+import io.weft.vxlan.reconcile.TapLayout;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.relay.SidebandMessage;
@@ -83,7 +84,7 @@ final class KernelDataPlane implements DataPlane {
     this.why = processors == 0 ? why : why + "; security associations for " + processors + " CPUs";
     this.xfrm = xfrm;
     this.encapsulation = encapsulation;
-    networks = new NetworkApplier(host, VxlanFactory.IN_PLACE, config.vxlanPort());
+    networks = new NetworkApplier(host, VxlanFactory.IN_PLACE, config.vxlanPort(), TapLayout.NONE);
     probes = new ProbeNetwork(config, host);
     associations =
         new XfrmReconciler(xfrm, config.local(), config.vxlanPort(), config.espUdpPort());
@@ -140,7 +141,6 @@ final class KernelDataPlane implements DataPlane {
    */
   private static KernelDataPlane adopt(KernelDataPlane made, Kernel host) {
     try {
-      made.xfrm.takeOverFormerPolicies();
       if (made.xfrm.policies().stream().anyMatch(p -> p.udpPort() != made.config.vxlanPort())) {
         // ICMP errors would leak the packets decrypted for the former port.
         made.associations.removeKeys();

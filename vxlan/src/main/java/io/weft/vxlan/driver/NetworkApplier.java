@@ -34,23 +34,11 @@ final class NetworkApplier implements AutoCloseable {
   static final boolean DONT_FRAGMENT = true;
 
   private final Kernel host;
-  private final VxlanFactory factory;
-  private final int vxlanPort;
   private final BridgeFirewall firewall = new BridgeFirewall();
-  private IncrementalReconciler reconciler;
+  private final IncrementalReconciler reconciler;
 
-  NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort) {
+  NetworkApplier(Kernel host, VxlanFactory factory, int vxlanPort, TapLayout taps) {
     this.host = host;
-    this.factory = factory;
-    this.vxlanPort = vxlanPort;
-    reconciler = new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT), host, factory);
-  }
-
-  /**
-   * Switches to another layout of TAP ports. Starts over with a full pass, so that the missing
-   * ports do not count as drift.
-   */
-  void use(TapLayout taps) {
     reconciler =
         new IncrementalReconciler(new Reconciler(vxlanPort, DONT_FRAGMENT, taps), host, factory);
   }

@@ -61,8 +61,6 @@ final class UserDataPlane implements DataPlane {
   private volatile Map<InetAddress, InetSocketAddress> sources = Map.of();
   private volatile Consumer<SidebandMessage> agent = _ -> {};
   private volatile @Nullable Sideband sideband;
-  private boolean tapsDeferred;
-  private boolean tapsInUse;
   private boolean closed;
 
   private UserDataPlane(DataPlaneConfig config, String why, Encryptor encryptor, Kernel host) {
@@ -73,9 +71,11 @@ final class UserDataPlane implements DataPlane {
     fdb = new FdbSync(encryptor);
     hostNamespace = NetworkNamespace.current();
     inside = LinuxKernel.open(encryptor.inside());
+    int ports = encryptor.ports();
     networks =
         new NetworkApplier(
-            host, new EncryptorDevices(encryptor, fdb, inside, hostNamespace), config.vxlanPort());
+            host, new EncryptorDevices(encryptor, fdb, inside, hostNamespace), config.vxlanPort(),
+            ports == 0 ? TapLayout.NONE : new TapLayout(ports, new Steering(ports)::queueOf));
     probes = new ProbeNetwork(config, inside);
   }
 
@@ -184,21 +184,9 @@ final class UserDataPlane implements DataPlane {
     return withTaps(Setting.local(config, planned), networks::reconcile);
   }
 
-  @Override
-  public void deferTapPorts(boolean defer) {
-    tapsDeferred = defer;
-  }
-
   private ApplyReport withTaps(DesiredState desired, Function<DesiredState, ApplyReport> pass) {
-    // If ports exist, the rules are those of an agent that knew of them.
-    if (!tapsInUse
-        && encryptor.ports() > 0
-        && (!tapsDeferred || host.links().stream().anyMatch(LinkState::isTap))) {
-      networks.use(new TapLayout(encryptor.ports(), new Steering(encryptor.ports())::queueOf));
-      tapsInUse = true;
-    }
     ApplyReport report = pass.apply(desired);
-    if (tapsInUse) {
+    if (encryptor.ports() > 0) {
       fdb.apply(desired, host.snapshot());
     }
     return report;

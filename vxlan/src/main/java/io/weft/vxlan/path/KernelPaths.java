@@ -75,32 +75,28 @@ public final class KernelPaths implements AutoCloseable {
     DesiredForwarding forwarding = desired.forwarding();
     observe(installed, mappings);
     roamed = nextRoamed(desired);
-    boolean needsSidePort =
-        !hops.isEmpty()
-            || !inbound.isEmpty()
-            || forwarding.pathProbes()
-            || !forwarding.relays().isEmpty();
-    if (!needsSidePort && !isWatching() && roamed.isEmpty()) {
+    if (hops.isEmpty()
+        && inbound.isEmpty()
+        && roamed.isEmpty()
+        && !isWatching()
+        && !forwarding.pathProbes()
+        && forwarding.relays().isEmpty()) {
       remove();
       return List.of();
     }
-    int sidePort = 0;
-    if (needsSidePort) {
-      SidePort port = side == null ? SidePort.open(esp, agent, dropped) : side;
-      side = port;
-      relays = relays.next(withOwnLinks(forwarding, spis), spis::isInbound);
-      port.relay(relays);
-      sidePort = port.port();
-    }
+    SidePort port = side == null ? SidePort.open(esp, agent, dropped) : side;
+    side = port;
+    relays = relays.next(withOwnLinks(forwarding, spis), spis::isInbound);
+    port.relay(relays);
     Map<InetAddress, Set<Integer>> accepted = new HashMap<>(inbound);
     monitor.watched().forEach(peer -> accepted.put(peer, spis.inbound(peer)));
     List<Integer> relayed = new RelayTable(forwarding, spis::isInbound).spis();
     var contents =
-        new PathTable.Contents(sidePort, hops, roamed, accepted, monitor.watched(), relayed);
+        new PathTable.Contents(port.port(), hops, roamed, accepted, monitor.watched(), relayed);
     boolean modified = table.apply(contents);
     routes.apply(hops.keySet(), underlay);
     return modified
-        ? List.of("the table " + contents.name() + " was modified or deleted")
+        ? List.of("the table " + PathTable.NAME + " was modified or deleted")
         : List.of();
   }
 

@@ -4,6 +4,7 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ffi.SocketAddresses;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.nftables.Field;
+import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
@@ -41,18 +42,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class PathTable {
-  private static final String NAME = "weft-paths";
-
-  /**
-   * The table's name without a side port, as at feature level 1, so that a rollback to 0.1 adopts
-   * it.
-   */
-  private static final String ROAMING_NAME = "weft-roaming";
+  static final String NAME = "weft-paths";
 
   /**
    * The table's desired contents.
    *
-   * @param sidePort 0 if there is none
    * @param hops the next hop of each peer that is on a detour
    * @param roamed the address of each peer that has roamed
    * @param inbound the SPIs that are accepted from any source, by peer
@@ -64,15 +58,7 @@ final class PathTable {
       Map<InetAddress, InetSocketAddress> roamed,
       Map<InetAddress, Set<Integer>> inbound,
       Set<InetAddress> watched,
-      List<Integer> relayed) {
-    String name() {
-      return sidePort == 0 ? ROAMING_NAME : NAME;
-    }
-
-    int priority() {
-      return sidePort == 0 ? KernelIds.CHAIN_ROAMING : KernelIds.CHAIN_PATH_REWRITE;
-    }
-  }
+      List<Integer> relayed) {}
 
   private static final String INPUT = "input";
   private static final String DIVERT = "divert";
@@ -85,26 +71,25 @@ final class PathTable {
       Pattern.compile("(\\S+) (via|is at) (\\S+)(?: port (\\d+))?");
 
   private final Nftables nftables;
-  private final TableReconciler full;
-  private final TableReconciler roamingOnly;
+  private final TableReconciler reconciler;
   private final InetSocketAddress esp;
   private final int vxlanPort;
   private @Nullable Contents applied;
 
   PathTable(Nftables nftables, InetSocketAddress esp, int vxlanPort) {
     this.nftables = nftables;
-    full = new TableReconciler(nftables, Table.inet(NAME));
-    roamingOnly = new TableReconciler(nftables, Table.inet(ROAMING_NAME));
+    reconciler = new TableReconciler(nftables, Table.inet(NAME));
+    // 0.1.0 has no 'weft down' to remove this table, which would misdirect tunnels until a reboot.
+    LinuxNftables.remove(Table.inet("weft-roaming"));
     this.esp = esp;
     this.vxlanPort = vxlanPort;
   }
 
-  /** Reads the previous agent's paths from the rules' comments. Release 0.2 left both tables. */
+  /** Reads the previous agent's paths from the rules' comments. */
   Map<InetAddress, TunnelPath> inherited() {
     Map<InetAddress, TunnelPath> paths = new HashMap<>();
     try {
-      Stream.of(ROAMING_NAME, NAME)
-          .flatMap(name -> nftables.list(Table.inet(name)).stream())
+      nftables.list(Table.inet(NAME)).stream()
           .flatMap(listing -> listing.comments().stream())
           .map(COMMENT::matcher)
           .filter(Matcher::matches)
@@ -129,29 +114,27 @@ final class PathTable {
   boolean apply(Contents desired) {
     applied = null;
     boolean repaired =
-        (desired.sidePort() == 0 ? roamingOnly : full)
+        reconciler
             .apply(
                 desired,
                 rules -> {
                   writeInput(rules, desired);
                   writeOutput(rules, desired);
                 });
-    (desired.sidePort() == 0 ? full : roamingOnly).remove(); // last, to lose no frames
     applied = repaired ? null : desired; // a damaged table's counters prove no silence
     return repaired;
   }
 
   void remove() {
     applied = null;
-    full.remove();
-    roamingOnly.remove();
+    reconciler.remove();
   }
 
   /** How many packets each watched peer has sent from its advertised address. */
   Map<InetAddress, Long> homePackets() {
     Map<InetAddress, Long> packets = new HashMap<>();
     if (applied != null && !applied.watched().isEmpty()) {
-      Map<String, Long> counters = TableCounters.read(applied.name());
+      Map<String, Long> counters = TableCounters.read(NAME);
       applied
           .watched()
           .forEach(peer -> packets.compute(peer, (_, _) -> counters.get(counter(peer))));
@@ -164,7 +147,7 @@ final class PathTable {
   }
 
   private void writeInput(Ruleset rules, Contents desired) {
-    rules.chain(INPUT, TableChange.INPUT, desired.priority());
+    rules.chain(INPUT, TableChange.INPUT, KernelIds.CHAIN_PATH_REWRITE);
     for (var entry : desired.inbound().entrySet()) {
       InetAddress peer = entry.getKey();
       List<Integer> spis = List.copyOf(entry.getValue());
@@ -175,7 +158,6 @@ final class PathTable {
       // After decryption, so that the kernel keeps reporting the real source.
       rules.rule(INPUT).openedBy(Xfrm.REQUEST_ID).openedUnder(spis).setSource(peer).accept();
     }
-    if (desired.sidePort() != 0) {
       rules.counter(DIVERTED);
       rules.chain(DIVERT, TableChange.INPUT, KernelIds.CHAIN_PATH_DIVERT);
       List<Integer> spis = Stream.concat(Stream.of(0), desired.relayed().stream()).toList();
@@ -189,7 +171,6 @@ final class PathTable {
           .count(DIVERTED)
           .setUdpPort(desired.sidePort())
           .accept();
-    }
   }
 
   private RuleWriter toEspPort(RuleWriter rule, List<Integer> spis) {
@@ -197,16 +178,14 @@ final class PathTable {
   }
 
   private void writeOutput(Ruleset rules, Contents desired) {
-    rules.routingChain(OUTPUT, desired.priority());
+    rules.routingChain(OUTPUT, KernelIds.CHAIN_PATH_REWRITE);
     rules.chain(HOPS);
-    if (desired.sidePort() != 0) {
       rules
           .rule(OUTPUT)
           .protocol(UDP)
           .fromPort(desired.sidePort())
           .setUdpSourcePort(esp.getPort())
           .accept();
-    }
     rules.rule(OUTPUT).protocol(UDP).fromPort(esp.getPort()).jump(HOPS);
     // A plaintext frame may have that source port too, and must not escape its policy (INV-SEC-1).
     rules.rule(HOPS).protocol(UDP).is(Field.DESTINATION_PORT, vxlanPort).accept();

@@ -4,7 +4,7 @@ import io.weft.linux.ffi.NativeBuffer;
 
 /**
  * Passes congestion marks from the outer header to the inner one (RFC 6040, section 4.2). The
- * sending side uses that RFC's compatibility mode, since older peers discard the marks.
+ * sending side uses that RFC's compatibility mode: the outer header is never ECN-capable.
  */
 final class Ecn {
   static final int NOT_ECT = 0;

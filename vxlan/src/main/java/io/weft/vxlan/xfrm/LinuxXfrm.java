@@ -56,16 +56,6 @@ public final class LinuxXfrm implements Xfrm {
     return dump("dump IPsec policies", XfrmCodec.dumpPolicies(), XfrmCodec::decodePolicy);
   }
 
-  /**
-   * Updates an older release's policies to the current priorities, in place. Block policies go
-   * last, or they would briefly outrank the tunnels' and drop frames (INV-NET-4).
-   */
-  public void takeOverFormerPolicies() {
-    dump("dump IPsec policies", XfrmCodec.dumpPolicies(), XfrmCodec::decodeFormerPolicy).stream()
-        .sorted(Comparator.comparing(policy -> policy.rule() instanceof Policy.Block))
-        .forEachOrdered(this::put);
-  }
-
   /** Describes each foreign policy that may override Weft's for this UDP port. */
   public List<String> rivals(int udpPort) {
     return dump(

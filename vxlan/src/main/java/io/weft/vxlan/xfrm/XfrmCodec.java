@@ -54,10 +54,6 @@ final class XfrmCodec {
   private static final int AF_INET = 2;
   private static final int AF_INET6 = 10;
 
-  // Older releases identified their policies by these priorities, which may still be installed.
-  private static final int FORMER_PROTECT_PRIORITY = 0x57656600;
-  private static final int FORMER_BLOCK_PRIORITY = 0x57656680;
-
   private XfrmCodec() {}
 
   static MessageWriter addAssociation(SaSpec sa) {
@@ -239,11 +235,6 @@ final class XfrmCodec {
     return isOwn(message) ? Optional.of(policy(message)) : Optional.empty();
   }
 
-  /** A policy of Weft's that has one of the former priorities; empty for any other. */
-  static Optional<Policy> decodeFormerPolicy(NetlinkMessage message) {
-    return decodePolicy(message).filter(_ -> hasFormerPriority(message.payload()));
-  }
-
   /**
    * Describes a foreign policy that allows UDP to this port and may take precedence; otherwise
    * empty. Addresses are ignored, since Weft blocks the port for all of them.
@@ -270,8 +261,7 @@ final class XfrmCodec {
       return false;
     }
     ByteBuffer template = message.attributes(POLICY_BYTES).find(XFRMA_TMPL);
-    return hasFormerPriority(policy)
-        || (hasTopPriority(policy) && template != null && template.getInt(44) == Xfrm.REQUEST_ID);
+    return hasTopPriority(policy) && template != null && template.getInt(44) == Xfrm.REQUEST_ID;
   }
 
   private static boolean isInOrOut(ByteBuffer policy) {
@@ -281,11 +271,6 @@ final class XfrmCodec {
   private static boolean hasTopPriority(ByteBuffer policy) {
     int priority = policy.getInt(152);
     return priority == Xfrm.PROTECT_PRIORITY || priority == Xfrm.BLOCK_PRIORITY;
-  }
-
-  private static boolean hasFormerPriority(ByteBuffer policy) {
-    int priority = policy.getInt(152);
-    return priority == FORMER_PROTECT_PRIORITY || priority == FORMER_BLOCK_PRIORITY;
   }
 
   private static Policy policy(NetlinkMessage message) {

@@ -82,9 +82,6 @@ class KernelGuardTest {
         hold(host).close();
         host.plane().close();
         sh(host.namespace, "ip xfrm policy flush; nft flush ruleset");
-        assertThat(sh(host.namespace, "nft list tables"))
-            .as("what makes 0.5.0 stop the holder after a rollback")
-            .contains("bridge weft-policy-owned");
         try (PingFlood pings = Floods.paced(host, hosts.one)) {
           pings.awaitRequests();
           assertThat(KernelHosts.inClear(wire)).isEmpty();

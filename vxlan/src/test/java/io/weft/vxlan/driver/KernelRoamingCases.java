@@ -17,6 +17,7 @@ import io.weft.vxlan.relay.SidebandMessage;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class KernelRoamingCases {
   private static final Encapsulation UDP = Encapsulation.ESP_IN_UDP;
-  private static final String TABLE = "weft-roaming";
+  private static final String TABLE = "weft-paths";
   private static final int LOOKS = 60;
   private static final int QUIET_MILLIS = 300;
 
@@ -58,7 +59,7 @@ class KernelRoamingCases {
       int mtu = KernelHosts.up(hosts, peer, DriverChoice.KERNEL, UDP);
       echoes(hosts, mtu);
       follow(hosts, keys(hosts, mtu, 1));
-      assertThat(counters(hosts)).as("no table while all are at home").isEmpty();
+      assertThat(counters(hosts)).as("no watch while all are at home").isEmpty();
 
       for (int last = 11; last <= 12; last++) {
         awaitAt(hosts, keys(hosts, mtu, 1), appearAs(hosts, last));
@@ -87,9 +88,6 @@ class KernelRoamingCases {
         follow(hosts, keys(hosts, mtu, 3));
         pings.awaitAnswers();
         follow(hosts, keys(hosts, mtu, 3).withRelays(List.of()));
-        assertThat(sh(hosts.two.namespace, "nft list tables"))
-            .contains("weft-paths")
-            .doesNotContain(TABLE);
         pings.awaitAnswers();
         follow(hosts, keys(hosts, mtu, 3));
         pings.assertNoneLost(); // INV-SEC-3, INV-NET-4
@@ -222,7 +220,10 @@ class KernelRoamingCases {
     assertThat(hosts.two.stats().roamedTo()).isEqualTo(where);
   }
 
+  /** The counters of packets from the peers' homes. */
   private static Map<String, Long> counters(TwoHosts hosts) {
-    return hosts.two.namespace.call(() -> TableCounters.read(TABLE));
+    var counters = new HashMap<>(hosts.two.namespace.call(() -> TableCounters.read(TABLE)));
+    counters.keySet().removeIf(name -> !name.startsWith("home-"));
+    return counters;
   }
 }

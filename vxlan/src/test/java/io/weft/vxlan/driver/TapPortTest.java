@@ -221,14 +221,6 @@ class TapPortTest {
     assertTransfersUse(VXLAN, false);
     KernelHosts.apply(hosts.one, desired);
     assertTransfersUse(TAP, false);
-
-    hosts.one.plane().close();
-    hosts.one.open(DriverChoice.USER).deferTapPorts(true);
-    KernelHosts.apply(hosts.one, desired);
-    assertThat(hosts.one.kernel.link(TAP)).isEmpty();
-    hosts.one.plane().deferTapPorts(false);
-    assertThat(hosts.one.plane().applyEndpoints(desired).damage()).isEmpty();
-    assertThat(hosts.one.kernel.link(TAP)).isPresent();
   }
 
   @Test

@@ -98,27 +98,6 @@ class LinuxXfrmTest {
     }
   }
 
-  @Test
-  void policiesOfTheFormerPrioritiesAreTakenOverInPlace() throws Exception {
-    try (NetworkNamespace here = Namespaces.create();
-        LinuxXfrm xfrm = LinuxXfrm.open(here)) {
-      String add = "xfrm policy add dir out priority ";
-      String udp = " proto udp dport 7943 ";
-      Namespaces.ip(here, add + "0x57656600 dst 10.0.0.2" + udp + "tmpl proto esp spi 300");
-      Namespaces.ip(here, add + "0x57656680 dst 0.0.0.0/0" + udp + "action block");
-      List<Policy> former = xfrm.policies();
-      // The kernel lists first what was put last.
-      assertThat(former)
-          .extracting(Policy::rule)
-          .containsExactly(new Policy.Block(), new Policy.Protect(300));
-      xfrm.takeOverFormerPolicies();
-      assertThat(xfrm.policies()).as("the same, and the block was put last").isEqualTo(former);
-      Namespaces.ip(here, "xfrm policy deleteall priority 0x57656600");
-      Namespaces.ip(here, "xfrm policy deleteall priority 0x57656680");
-      assertThat(xfrm.policies()).as("none has a former priority").isEqualTo(former);
-    }
-  }
-
   @ParameterizedTest
   @CsvSource({
     "dir out, 1",

@@ -422,7 +422,7 @@ class DomainRulesTest {
       var network =
           new FilterNetwork(
               n.vni(), copies > 0, policies, n.ports(), n.addresses(), List.of(), n.preserved());
-      host.apply(new DesiredPolicy(plan.revision(), List.of(network), false, true), true);
+      host.apply(new DesiredPolicy(plan.revision(), List.of(network), true), true);
       assertBlocked(job, V4);
       assertThat(grants().decide(ids, "c.test")).isEqualTo(Decision.REFUSED);
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.weft.hostnet.filter.PortFilters;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.KernelSupport;
+import io.weft.hostnet.policy.PolicyEnforcer;
+import io.weft.hostnet.policy.KernelSupport;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.netlink.Netlink;
@@ -141,7 +143,7 @@ class PolicyEnforcerTest {
     assertDelivery(web, db, ++nextPort, true);
 
     // Once the confirmation has expired, no restart brings it back.
-    rig.two.apply(new DesiredPolicy(saved.revision(), saved.networks(), false, false), true);
+    rig.two.apply(new DesiredPolicy(saved.revision(), saved.networks(), false), true);
     assertDelivery(web, db, ++nextPort, false);
     rig.two.restart();
     rig.two.apply(saved, true);
@@ -189,7 +191,7 @@ class PolicyEnforcerTest {
     DesiredPolicy alone = host.plan(rig.pods);
     FilterNetwork own = alone.networks().getFirst();
     List<FilterNetwork> both = List.of(FilterNetwork.empty(own.vni() - 28_672), own);
-    host.apply(new DesiredPolicy(alone.revision(), both, false, true), true);
+    host.apply(new DesiredPolicy(alone.revision(), both, true), true);
     assertDelivery(db, web, 53, true);
     assertDelivery(db, web, ++nextPort, false);
   }
@@ -266,7 +268,7 @@ class PolicyEnforcerTest {
 
   @Test
   void aHostWithoutEndpointsBlocksUnplannedPortsUnderAnEgressPolicy() throws IOException {
-    host.apply(new DesiredPolicy(0, List.of(), false, true), true);
+    host.apply(new DesiredPolicy(0, List.of(), true), true);
     assertDelivery(db, web, 53, false);
     assertThat(host.sh("nft list table inet weft-policy")).contains("!= @gateways drop");
   }
@@ -282,7 +284,7 @@ class PolicyEnforcerTest {
   }
 
   private static DesiredPolicy withoutEndpoints(long revision, boolean keepTables) {
-    return new DesiredPolicy(revision, List.of(), false, false, Set.of(), -7, keepTables);
+    return new DesiredPolicy(revision, List.of(), false, Set.of(), -7, keepTables);
   }
 
   private void joinDockersBridge() {
@@ -337,7 +339,6 @@ class PolicyEnforcerTest {
             List.of(
                 new FilterNetwork(
                     n.vni(), true, n.policies(), ports, n.addresses(), n.gateway(), n.preserved())),
-            false,
             false);
     host.apply(plan, true);
     host.apply(plan, true); // consumes the first pass's link notifications
@@ -543,7 +544,6 @@ class PolicyEnforcerTest {
             List.of(
                 new FilterNetwork(
                     n.vni(), false, List.of(), n.ports(), n.addresses(), List.of(), n.preserved())),
-            false,
             false),
         true);
     assertDelivery(other, db, ++nextPort, false);
@@ -553,7 +553,8 @@ class PolicyEnforcerTest {
   void filtersMoveToTheHostWithTheirConnections() throws IOException {
     rig.store(DB);
     DesiredPolicy desired = host.plan(rig.pods);
-    host.apply(new DesiredPolicy(desired.revision(), desired.networks(), true, false), true);
+    host.enforcer = new PolicyEnforcer(host.kernel, () -> KernelSupport.NONE);
+    host.apply(desired, true);
     assertThat(host.sh("nft list tables")).isEmpty();
     try (ServerSocket server = other.namespace().call(() -> new ServerSocket(80));
         Socket outbound = db.namespace().call(() -> new Socket(other.ip(false), 80));

@@ -141,6 +141,7 @@ final class PolicyRig implements AutoCloseable {
       NetworkEndpoints endpoints =
           new NetworkEndpoints(
               network.id(), network.vni(), Optional.of(network), local, ports, holders, List.of());
+      planner.owner(1);
       planner.unconfirmed(unconfirmed ? local : PersistentMap.empty());
       return planner
           .addTo(
@@ -168,7 +169,7 @@ final class PolicyRig implements AutoCloseable {
               n.preserved(),
               n.catalog(),
               n.subnets());
-      return new DesiredPolicy(plan.revision(), List.of(routed), false, true);
+      return new DesiredPolicy(plan.revision(), List.of(routed), true);
     }
 
     ApplyReport apply(DesiredPolicy desired, boolean settled) {

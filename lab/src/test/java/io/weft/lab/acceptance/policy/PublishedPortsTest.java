@@ -614,7 +614,7 @@ class PublishedPortsTest {
               preserve ? n.preserved().with(backend.record().id(), TARGETS) : n.preserved(),
               n.catalog(),
               n.subnets());
-      return new DesiredPolicy(planned.revision(), List.of(routed), false, planned.anyEgress());
+      return new DesiredPolicy(planned.revision(), List.of(routed), planned.anyEgress());
     }
   }
 }

@@ -84,7 +84,7 @@ class TenantLimitsTest {
             n.addresses(),
             n.gateway(),
             n.preserved());
-    var rejected = new DesiredPolicy(plan.revision(), List.of(network), false, false);
+    var rejected = new DesiredPolicy(plan.revision(), List.of(network), false);
     rig.one.apply(rejected, true);
     assertDelivery(proxy, large, ++port, false);
     rig.one.restart();

@@ -129,7 +129,6 @@ class ZoneMoveTest {
         new DesiredPolicy(
             0,
             displaced ? List.of(FilterNetwork.empty(own.vni() - 28_672), own) : List.of(own),
-            false,
             false),
         true);
   }

@@ -156,11 +156,6 @@ public final class PlanController implements Controller {
     if (update.hasDepartures()) {
       context.hostsChanged();
     }
-    if (last != null
-        && last.policy().rollbackPossible()
-        && replica.view().supports(Capability.HOST_POLICY)) {
-      context.hostsChanged();
-    }
     if (update.reset()) {
       planner = null;
     } else if (planner != null) {

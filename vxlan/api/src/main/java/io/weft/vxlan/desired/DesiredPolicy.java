@@ -9,8 +9,6 @@ import java.util.stream.Collectors;
  * The policies and source checks that a host enforces.
  *
  * @param revision increases whenever a policy changes; 0 if there has never been one
- * @param rollbackPossible whether the host may yet return to 0.1.0, which would leave stale rules
- *     on the host in force
  * @param anyEgress whether any network has an egress policy; a gateway device can come up before
  *     its network is planned here
  * @param restored the IDs of the endpoints that are {@link FilterNetwork#UNCONFIRMED} only because
@@ -25,7 +23,6 @@ import java.util.stream.Collectors;
 public record DesiredPolicy(
     long revision,
     List<FilterNetwork> networks,
-    boolean rollbackPossible,
     boolean anyEgress,
     Set<String> restored,
     long owner,
@@ -35,7 +32,7 @@ public record DesiredPolicy(
   public record Endpoint(FilterNetwork network, FilterNetwork.Port port) {}
 
   /** The policy of a host without endpoints. */
-  public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), true, false);
+  public static final DesiredPolicy NONE = new DesiredPolicy(0, List.of(), false);
 
   /** Copies the list. */
   public DesiredPolicy {
@@ -44,20 +41,19 @@ public record DesiredPolicy(
 
   /** Creates a policy without an owner or restored endpoints. */
   public DesiredPolicy(
-      long revision, List<FilterNetwork> networks, boolean rollbackPossible, boolean anyEgress) {
-    this(revision, networks, rollbackPossible, anyEgress, Set.of(), 0, false);
+      long revision, List<FilterNetwork> networks, boolean anyEgress) {
+    this(revision, networks, anyEgress, Set.of(), 0, false);
   }
 
   /** Creates a policy that leaves published ports alone. */
   public DesiredPolicy(
       long revision,
       List<FilterNetwork> networks,
-      boolean rollbackPossible,
       boolean anyEgress,
       Set<String> restored,
       long owner,
       boolean keepTables) {
-    this(revision, networks, rollbackPossible, anyEgress, restored, owner, keepTables, false);
+    this(revision, networks, anyEgress, restored, owner, keepTables, false);
   }
 
   /** The endpoints whose policies filter published ports, by {@link #containerOf}. */

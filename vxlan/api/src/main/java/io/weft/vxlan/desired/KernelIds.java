@@ -30,7 +30,6 @@ public final class KernelIds {
   public static final int CHAIN_ISOLATION = -450;
   public static final int CHAIN_POLICY_EARLY = -450;
   public static final int CHAIN_SERVICE_EARLY = -440;
-  public static final int CHAIN_ROAMING = -310;
   public static final int CHAIN_PATH_REWRITE = -305; // so that conntrack sees the wire's flow
   public static final int CHAIN_GUARD_INPUT = -300;
   public static final int CHAIN_ACCESS_SOURCES = -300;
