@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  */
 final class Dispatcher {
   /**
-   * Tasks that begin without a delay, although in any order. Released tests rely on a listener
+   * Tasks that begin without a delay, although in any order. Tests rely on a listener
    * having caught up whenever the script runs.
    */
   private static final Set<String> PROMPT =

@@ -28,11 +28,6 @@ public final class VirtualHardware implements Disk.Owner {
   /** The crash that follows a failed sync, when the task ends or next uses the disk. */
   private @Nullable Runnable crashAfterSync;
 
-  /** How far the wall clock was ahead of its target when the last slew began. */
-  private long slewNanos;
-
-  private long slewStartNanos;
-
   public VirtualHardware(Stepper stepper, RandomGenerator diskRandom, DiskHealth diskHealth) {
     this.diskHealth = diskHealth;
     this.stepper = stepper;
@@ -41,17 +36,6 @@ public final class VirtualHardware implements Disk.Owner {
 
   public HostClock clock() {
     return clock;
-  }
-
-  /** Offsets the wall clock without turning it back: it runs at half speed to lose time. */
-  public void slewClock(long byMillis) {
-    slewNanos = Math.max(0, remainingSlewNanos() - TimeUnit.MILLISECONDS.toNanos(byMillis));
-    slewStartNanos = nanoTime();
-    clock.jump(byMillis);
-  }
-
-  private long remainingSlewNanos() {
-    return slewNanos == 0 ? 0 : Math.max(0, slewNanos - (nanoTime() - slewStartNanos) / 2);
   }
 
   public void watch(ActivityTap watcher) {
@@ -117,7 +101,7 @@ public final class VirtualHardware implements Disk.Owner {
 
   @Override
   public Instant now() {
-    return START.plusNanos(nanoTime() + remainingSlewNanos()).plusMillis(clock.jumpedMillis());
+    return START.plusNanos(nanoTime()).plusMillis(clock.jumpedMillis());
   }
 
   @Override

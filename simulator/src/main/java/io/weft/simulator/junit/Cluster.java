@@ -181,16 +181,13 @@ public abstract class Cluster {
    * Schedules overlapping faults, one now and then about one every ten seconds, and returns at
    * once. All end within the duration. If the script ends first, the run continues until then.
    *
-   * @param kinds none for partitions, delay, loss and crashes; {@code Fault.values()} for all, but
-   *     then {@link Fault#CLOCK_JUMP} turns no clock back
+   * @param kinds none for partitions, delay, loss and crashes; {@code Fault.values()} for all
    */
   public final void randomFaults(Duration duration, Fault... kinds) {
     stepper.checkControl();
     List<Fault> chosen = kinds.length == 0 ? Fault.DEFAULTS : List.of(kinds);
-    // Tests that passed values() before it included CLOCK_JUMP may assume monotonic clocks.
-    boolean slewsClocks = chosen.containsAll(List.of(Fault.values()));
     run.randomFaults()
-        .schedule(millis(duration), chosen.stream().map(fault -> fault.kind).toList(), slewsClocks);
+        .schedule(millis(duration), chosen.stream().map(fault -> fault.kind).toList());
   }
 
   /** Lets virtual time pass. */

@@ -3,10 +3,7 @@ package io.weft.simulator.junit;
 import io.weft.simulator.scenario.RandomKind;
 import java.util.List;
 
-/**
- * A kind of {@linkplain Cluster#randomFaults random fault}. Later releases add no constants, so
- * {@code values()} keeps its meaning.
- */
+/** A kind of {@linkplain Cluster#randomFaults random fault}. */
 public enum Fault {
   /** Splits the hosts into two groups. */
   PARTITION(RandomKind.PARTITION),
@@ -29,11 +26,7 @@ public enum Fault {
   CRASH_AT_SYNC(RandomKind.FULL_DISK),
   /** Pauses some hosts' processes. */
   PAUSE(RandomKind.PAUSE),
-  /**
-   * Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end. In
-   * a call that passes every kind of fault, a clock loses time by running at half speed instead of
-   * stepping back.
-   */
+  /** Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end. */
   CLOCK_JUMP(RandomKind.CLOCK_JUMP),
   /** Runs some hosts' clocks and timers up to 5% fast or slow. */
   CLOCK_DRIFT(RandomKind.CLOCK_DRIFT),

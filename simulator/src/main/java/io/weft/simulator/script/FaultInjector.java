@@ -134,15 +134,6 @@ public final class FaultInjector {
     return span.report("fault")::lift;
   }
 
-  /** Injects a clock jump whose backward steps, also the one that ends it, are slewed. */
-  public Runnable slew(FaultSpec fault, long byMillis) {
-    Span span =
-        begin(fault, () -> fault.hosts().forEach(host -> testbed.slewClock(host, -byMillis)));
-    testbed.injecting(fault);
-    fault.hosts().forEach(host -> testbed.slewClock(host, byMillis));
-    return span.report("fault")::lift;
-  }
-
   private void apply(FaultSpec fault, boolean on) {
     List<Integer> hosts = fault.hosts();
     switch (fault.effect()) {

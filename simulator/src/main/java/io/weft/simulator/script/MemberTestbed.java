@@ -111,11 +111,6 @@ public final class MemberTestbed implements Testbed {
   }
 
   @Override
-  public void slewClock(int host, long byMillis) {
-    hardware(host).slewClock(byMillis);
-  }
-
-  @Override
   public void keepOrder(int host) {
     Optional.ofNullable(running.get(host)).ifPresent(VirtualRuntime::keepOrder);
   }

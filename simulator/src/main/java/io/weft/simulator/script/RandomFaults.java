@@ -42,12 +42,8 @@ public final class RandomFaults {
     this.plan = given == null ? new ArrayList<>() : given;
   }
 
-  /**
-   * Opens a window now. Every fault in it ends with it at the latest.
-   *
-   * @param slewsClocks whether clock jumps must never turn a clock back
-   */
-  public void schedule(long millis, List<RandomKind> kinds, boolean slewsClocks) {
+  /** Opens a window now. Every fault in it ends with it at the latest. */
+  public void schedule(long millis, List<RandomKind> kinds) {
     long from = plannedMillis;
     long until = from + millis;
     plannedMillis = until;
@@ -71,20 +67,18 @@ public final class RandomFaults {
             (fault.atMillis() - from) * NANOS_PER_MILLI,
             () -> {
               if (epoch == cancellations) {
-                inject(fault, forMillis, slewsClocks);
+                inject(fault, forMillis);
               }
             });
       }
     }
   }
 
-  private void inject(FaultSpec fault, long forMillis, boolean slewsClocks) {
+  private void inject(FaultSpec fault, long forMillis) {
     List<Runnable> undo =
         switch (fault.effect()) {
           case Effect.Crash _ -> onRunning(fault.hosts(), injector::crash);
           case Effect.Pause _ -> onRunning(fault.hosts(), injector::pause);
-          case Effect.ClockJump jump when slewsClocks ->
-              List.of(injector.slew(fault, jump.byMillis()));
           // Scenarios lack the next two faults, so a plan stores each as its closest relative.
           case Effect.FullDisk _ -> onRunning(fault.hosts(), injector::failOrCrashAtSync);
           case Effect.Reorder _ -> fault.hosts().stream().flatMap(this::holdAllFrom).toList();

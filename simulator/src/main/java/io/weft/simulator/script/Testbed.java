@@ -37,11 +37,6 @@ public interface Testbed extends AutoCloseable {
   /** Lets the sync that {@link #crashAtSync} awaits throw an {@code IOException} first. */
   default void letSyncFail(int host) {}
 
-  /** Offsets a host's wall clock, without letting an application see it go back. */
-  default void slewClock(int host, long byMillis) {
-    clock(host).jump(byMillis);
-  }
-
   /** Makes the messages that reach a host at the current instant start their handlers in order. */
   default void keepOrder(int host) {}
 

@@ -23,6 +23,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import org.junit.jupiter.api.Tag;
+import java.time.Clock;
+import java.util.LongSummaryStatistics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +186,25 @@ class ProcessFaultsTest {
         };
     assertThatThrownBy(() -> Simulation.members(3).seeds(5).reports(reports).run(script))
         .hasMessageContainingAll("undisturbed", "random faults to 1,", text);
+  }
+
+  @Test
+  void passingEveryKindOfFaultAlsoTurnsClocksBack() {
+    LongSummaryStatistics steps = new LongSummaryStatistics();
+    Simulation.members(1)
+        .seeds(20)
+        .run(
+            cluster -> {
+              Clock clock = cluster.deploy(Host::clock).on(1);
+              cluster.randomFaults(ofMinutes(1), Fault.values());
+              for (int second = 0; second < 65; second++) {
+                long before = clock.millis();
+                cluster.advance(ofSeconds(1));
+                steps.accept(clock.millis() - before);
+              }
+            });
+    assertThat(steps.getMin()).isLessThan(-10_000);
+    assertThat(steps.getMax()).isGreaterThan(10_000);
   }
 
   @Test
