@@ -657,7 +657,25 @@
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               <additionalOptions>--no-fonts</additionalOptions>
               <use>false</use>
-              <excludePackageNames>*.proto</excludePackageNames>
+              <!-- The types marked @PublicApi. -->
+              <sourceFileIncludes>
+                <include>io/weft/gossip/*.java</include>
+                <include>io/weft/gossip/embed/*.java</include>
+                <include>io/weft/gossip/core/GossipEvent.java</include>
+                <include>io/weft/gossip/signing/OwnerKey.java</include>
+                <include>io/weft/gossip/signing/RecordSigner.java</include>
+                <include>io/weft/gossip/transport/Channel.java</include>
+                <include>io/weft/gossip/transport/Transport*.java</include>
+                <include>io/weft/security/PublicApi.java</include>
+                <include>io/weft/security/identity/CertifiedRole.java</include>
+                <include>io/weft/security/identity/NodeId*.java</include>
+                <include>io/weft/security/keyring/GossipKeys.java</include>
+                <include>io/weft/security/secret/ClusterSecret.java</include>
+                <include>io/weft/simulator/junit/*.java</include>
+                <include>io/weft/simulator/fleet/RunResult.java</include>
+                <include>io/weft/simulator/fleet/Violation.java</include>
+                <include>io/weft/simulator/history/Operation*.java</include>
+              </sourceFileIncludes>
             </configuration>
             <executions>
               <execution>

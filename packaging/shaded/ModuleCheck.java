@@ -7,13 +7,10 @@ import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Set;
 
 /** Checks the shaded jar on the module path, with Jackson. Run by {@code .ci/check-libraries}. */
 final class ModuleCheck {
   private static final String SHADED = "io.weft.shaded.";
-  private static final Set<String> IN_SIGNATURES =
-      Set.of("com.google.protobuf", "io.netty.channel", "io.netty.handler.ssl");
 
   private ModuleCheck() {}
 
@@ -42,11 +39,13 @@ final class ModuleCheck {
             .map(ModuleDescriptor.Exports::source)
             .toList();
     for (String name : module.packages()) {
-      boolean api =
-          !name.startsWith(SHADED) || IN_SIGNATURES.contains(name.substring(SHADED.length()));
-      if (api != exported.contains(name)) {
+      boolean visible =
+          name.startsWith(SHADED) ? name.endsWith(".protobuf") : !name.endsWith(".netty");
+      if (visible != exported.contains(name)) {
         throw new AssertionError(
-            "packaging/shaded/gossip/module-info.java must " + (api ? "export " : "hide ") + name);
+            "packaging/shaded/gossip/module-info.java must "
+                + (visible ? "export " : "hide ")
+                + name);
       }
     }
   }

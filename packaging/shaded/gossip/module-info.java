@@ -7,33 +7,32 @@ module io.weft.gossip {
   requires jdk.unsupported;
   requires static jdk.jfr;
 
+  // The packages with types marked @PublicApi.
   exports io.weft.gossip;
-  exports io.weft.gossip.budget;
-  exports io.weft.gossip.coordinate;
   exports io.weft.gossip.core;
   exports io.weft.gossip.embed;
-  exports io.weft.gossip.link;
   exports io.weft.gossip.signing;
-  exports io.weft.gossip.testing;
   exports io.weft.gossip.transport;
-  exports io.weft.gossip.transport.netty;
-  exports io.weft.gossip.wire;
-  exports io.weft.gossip.wire.proto;
   exports io.weft.security;
-  exports io.weft.security.custody;
-  exports io.weft.security.files;
   exports io.weft.security.identity;
   exports io.weft.security.keyring;
   exports io.weft.security.secret;
+
+  // Internal, but the simulator runs these classes. Maven puts it on a test's class path, which a
+  // qualified export cannot name. It never uses Netty, so that stays hidden.
+  exports io.weft.gossip.budget;
+  exports io.weft.gossip.coordinate;
+  exports io.weft.gossip.link;
+  exports io.weft.gossip.testing;
+  exports io.weft.gossip.wire;
+  exports io.weft.gossip.wire.proto;
+  exports io.weft.security.custody;
+  exports io.weft.security.files;
   exports io.weft.security.testing;
   exports io.weft.security.tls;
   exports io.weft.security.token;
   exports io.weft.security.tunnel;
-
-  // Signatures of the API name ByteString, EventLoopGroup and SslContext.
   exports io.weft.shaded.com.google.protobuf;
-  exports io.weft.shaded.io.netty.channel;
-  exports io.weft.shaded.io.netty.handler.ssl;
 
   // The JDK instantiates a provider's algorithms by reflection. These are the ones in pom.xml.
   exports io.weft.shaded.org.bouncycastle.jcajce.provider.asymmetric.ec to

@@ -12,7 +12,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.weft.lab.FrameTap;
@@ -93,12 +92,10 @@ class ModuleRulesTest {
     return type.getModifiers().contains(JavaModifier.PUBLIC)
         && type.getEnclosingClass()
             .map(ModuleRulesTest::isApi)
-            .orElseGet(() -> type.isAnnotatedWith(PublicApi.class) || isApi(type.getPackage()));
-  }
-
-  private static boolean isApi(JavaPackage scope) {
-    return scope.isAnnotatedWith(PublicApi.class)
-        || scope.getParent().filter(ModuleRulesTest::isApi).isPresent();
+            .orElseGet(
+                () ->
+                    type.isAnnotatedWith(PublicApi.class)
+                        || type.getPackage().isAnnotatedWith(PublicApi.class));
   }
 
   @Test

@@ -1,7 +1,7 @@
 /**
  * SWIM membership and incrementally replicated, versioned records. This package has the shared
- * value types. The protocol is in {@code core}, connection management in {@code link}, encoding in
- * {@code wire} and I/O in {@code transport}.
+ * value types, and {@code embed} has the entry point. Of the other packages, only the types marked
+ * {@link io.weft.security.PublicApi} are stable.
  */
 @NullMarked
 @PublicApi

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a type, or the public types of a package and its subpackages, as stable across releases.
+ * Marks a type, or the public types of one package, as stable across releases: the types that the
+ * user documentation shows, and those that their signatures reach. An enum may gain constants.
  * Everything else is internal, even if it is public.
  */
 @Documented

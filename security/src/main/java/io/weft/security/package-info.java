@@ -1,6 +1,5 @@
 /** Node identities, the cluster CA, join tokens, TLS, gossip and tunnel keys, and the audit log. */
 @NullMarked
-@PublicApi
 package io.weft.security;
 
 import org.jspecify.annotations.NullMarked;

@@ -66,14 +66,10 @@ public final class WorkBudget {
   private int waitStretch = 1;
   private int stretch = 1;
 
-  /** Reports how long the host has run, and has waited for a CPU, since the last call. */
-  public void observe(long nowNanos, long runNanos, long waitNanos) {
-    observe(nowNanos, runNanos, waitNanos, 0);
-  }
-
   /**
-   * Also reports the longest time that an input was queued. Only this delay shows a host that gets
-   * its share of the CPU, but has more work than that share can do.
+   * Reports how long the host has run and has waited for a CPU since the last call, and the longest
+   * time that an input was queued. Only this delay shows a host that gets its share of the CPU, but
+   * has more work than that share can do.
    */
   public void observe(long nowNanos, long runNanos, long waitNanos, long delayNanos) {
     lastingNanos = Math.min(delayNanos, MAX_DELAY_GROWTH * Math.max(lastingNanos, MIN_DELAY_NANOS));
@@ -125,11 +121,6 @@ public final class WorkBudget {
    */
   public boolean isContended() {
     return recentWaitNanos > Math.max(recentRunNanos, BASE_RUN_NANOS);
-  }
-
-  /** The largest stretch while this host {@linkplain #isContended is contended}, otherwise 1. */
-  public int startupStretch() {
-    return isContended() ? MAX_STRETCH : 1;
   }
 
   /** The factor for costs. Quadratic, so that work falls faster than the CPU share. */

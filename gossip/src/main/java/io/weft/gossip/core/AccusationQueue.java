@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * suspects, some members would miss a confirmation and wait for the long timeout. A batch names all
  * accusers of a suspect in a quarter of the space of one item.
  *
- * <p>A batch only repeats what {@link Disseminator} also sends as items, because a receiver
- * skips the suspects and accusers that it does not know yet.
+ * <p>A batch only repeats what {@link Disseminator} also sends as items, because a receiver skips
+ * the suspects and accusers that it does not know yet.
  */
 final class AccusationQueue {
   /** Up to this many suspects, member items are fast enough and no batch is sent. */

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -354,14 +353,6 @@ public final class GossipCore {
         records == null ? new TreeMap<>() : records.visible(keyPrefix);
     values.keySet().removeIf(key -> key.charAt(0) == '@');
     return values;
-  }
-
-  /**
-   * Reports a revision for each owner that has not left. It changes whenever the owner's {@link
-   * #lastRecords} do, so callers can cache them.
-   */
-  public void revisions(ObjLongConsumer<NodeId> each) {
-    store.all().forEach(records -> each.accept(records.owner, records.revision));
   }
 
   /** Returns a copy of one value from {@link #records}. */

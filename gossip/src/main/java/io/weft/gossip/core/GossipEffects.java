@@ -44,9 +44,7 @@ public interface GossipEffects {
     return false;
   }
 
-  /**
-   * The wall clock, by which members take turns to probe each other, if the host has one.
-   */
+  /** The wall clock, by which members take turns to probe each other, if the host has one. */
   default OptionalLong wallMillis() {
     return OptionalLong.empty();
   }

@@ -4,6 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.gossip.Query;
 import io.weft.gossip.QueryResult;
 import io.weft.gossip.UserEvent;
+import io.weft.security.PublicApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * records without a {@link RecordChanged}.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared or modified
+@PublicApi
 public sealed interface GossipEvent {
 
   /** The member after the change. */

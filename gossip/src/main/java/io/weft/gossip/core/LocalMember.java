@@ -283,7 +283,8 @@ final class LocalMember {
               self.generation(),
               null,
               null,
-              self.signed()));
+              self.signed(),
+              null));
       emitUpdated(step, "this node's address changed");
     }
   }

@@ -105,9 +105,6 @@ final class OwnerRecords {
 
   boolean listedBehind;
 
-  /** Increases on each change, and is unique within the store. */
-  long revision;
-
   OwnerRecords(NodeId owner, long generation, RecordStore store) {
     this.owner = owner;
     this.generation = generation;

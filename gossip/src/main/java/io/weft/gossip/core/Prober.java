@@ -586,8 +586,7 @@ final class Prober {
    */
   private void updateBackoff(Step step, Route route, Probe probe, MemberEntry entry) {
     // A member that UDP reaches needs no backoff, because its datagrams give RTT samples.
-    boolean linkOnly =
-        route instanceof Route.Link && entry.linkOnly;
+    boolean linkOnly = route instanceof Route.Link && entry.linkOnly;
     boolean retried = probe.indirectSent && (route.relayed() || linkOnly);
     if (retried && probe.timedOut) {
       double millis = (step.nowNanos() - probe.sentNanos) / NANOS_PER_MILLI;

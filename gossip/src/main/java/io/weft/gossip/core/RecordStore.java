@@ -29,7 +29,6 @@ final class RecordStore {
   private final Deadlines oldestTombstones = new Deadlines();
 
   private final Deadlines staleExpiries = new Deadlines();
-  private long revisions;
 
   /**
    * Creates an empty store.
@@ -149,7 +148,6 @@ final class RecordStore {
 
   /** Called by {@link OwnerRecords} after each change. */
   void changed(OwnerRecords records) {
-    records.revision = ++revisions;
     if (records.listedBehind != records.behind()) {
       records.listedBehind = records.behind();
       if (records.listedBehind) {

@@ -166,6 +166,7 @@ final class SendWindow {
     long start = stream.head().position();
     return peers.compute(
         member.id(),
-        (id, old) -> old != null && old.generation == generation ? old : new Peer(generation, start));
+        (id, old) ->
+            old != null && old.generation == generation ? old : new Peer(generation, start));
   }
 }

@@ -78,7 +78,10 @@ final class UserTraffic {
     UserItem.Asking asking = asking(timeout, ask);
     String why = sizeRejection(UserItem.bytes(ask.name(), ask.payload().length, asking));
     if (why.isEmpty() && broadcasts.full(members.self().id(), /* queries= */ true)) {
-      why = "this member already has " + Broadcasts.MAX_UNSENT + " queries queued; try again in a second";
+      why =
+          "this member already has "
+              + Broadcasts.MAX_UNSENT
+              + " queries queued; try again in a second";
     }
     if (why.isEmpty() && queries.full()) {
       why =

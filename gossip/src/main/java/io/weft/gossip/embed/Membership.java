@@ -351,8 +351,8 @@ public final class Membership implements AutoCloseable {
    * of {@link #request}.
    *
    * @return a future that completes once the member has accepted the message for its handler, which
-   *     may still be running. Otherwise it
-   *     fails with {@link RequestException}, and {@link #dropped} counts {@code SEND_FAILED}
+   *     may still be running. Otherwise it fails with {@link RequestException}, and {@link
+   *     #dropped} counts {@code SEND_FAILED}
    * @throws IllegalArgumentException if an argument is invalid
    */
   public CompletableFuture<@Nullable Void> send(

@@ -1,6 +1,9 @@
 package io.weft.gossip.signing;
 
+import io.weft.security.PublicApi;
+
 /** The public key of one owner of records. */
+@PublicApi
 public interface OwnerKey {
   /** Returns the wire encoding. Do not modify it. */
   byte[] encoded();

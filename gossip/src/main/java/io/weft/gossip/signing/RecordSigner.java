@@ -1,5 +1,6 @@
 package io.weft.gossip.signing;
 
+import io.weft.security.PublicApi;
 import io.weft.security.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Production uses {@link IdentitySigner}; simulations use {@code testing.CheapSigner}.
  */
+@PublicApi
 public interface RecordSigner {
   /** The length of every signature. */
   int SIGNATURE_BYTES = 64;

@@ -1,8 +1,10 @@
 package io.weft.gossip.transport;
 
+import io.weft.security.PublicApi;
 import org.jspecify.annotations.Nullable;
 
 /** The protocols multiplexed on a link. Messages are ordered across all its channels. */
+@PublicApi
 public enum Channel {
   GOSSIP(1),
   RAFT(2),

@@ -1,6 +1,7 @@
 package io.weft.gossip.transport;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.security.PublicApi;
 import io.weft.security.identity.NodeId;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Datagrams and authenticated links. Methods neither block on the network nor throw network errors,
  * which go to the {@link TransportListener}.
  */
+@PublicApi
 public interface Transport extends AutoCloseable {
 
   /** Maximum message size on a link. */

@@ -1,6 +1,7 @@
 package io.weft.gossip.transport;
 
 import io.weft.gossip.PeerAddress;
+import io.weft.security.PublicApi;
 import io.weft.security.identity.CertifiedRole;
 import io.weft.security.identity.NodeId;
 
@@ -8,6 +9,7 @@ import io.weft.security.identity.NodeId;
  * Receives {@link Transport} events on transport threads, so it must not block. It takes ownership
  * of the arrays.
  */
+@PublicApi
 public interface TransportListener {
 
   /** Part of a failed dial's cause if the host responded that nothing listens on the port. */

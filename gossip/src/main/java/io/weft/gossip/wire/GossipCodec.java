@@ -91,16 +91,6 @@ public final class GossipCodec {
         envelope.sender(), items, changes, users, envelope.accusations(), envelope.body());
   }
 
-  /** Encodes a message without batched accusations from already encoded parts. */
-  public byte[] encode(
-      @Nullable MemberItem sender,
-      List<ByteString> items,
-      List<ByteString> changes,
-      List<ByteString> users,
-      Body body) {
-    return encode(sender, items, changes, users, List.of(), body);
-  }
-
   /** Encodes a message from already encoded parts. */
   public byte[] encode(
       @Nullable MemberItem sender,

@@ -52,21 +52,7 @@ public record MemberItem(
       long incarnation,
       long generation,
       @Nullable NodeId accuser) {
-    this(id, name, address, state, incarnation, generation, accuser, null, null);
-  }
-
-  /** Creates an item without an attestation. */
-  public MemberItem(
-      NodeId id,
-      String name,
-      PeerAddress address,
-      MemberState state,
-      long incarnation,
-      long generation,
-      @Nullable NodeId accuser,
-      @Nullable Proof proof,
-      @Nullable GenerationSignature signed) {
-    this(id, name, address, state, incarnation, generation, accuser, proof, signed, null);
+    this(id, name, address, state, incarnation, generation, accuser, null, null, null);
   }
 
   /** The fields that only the member may change. */
@@ -164,6 +150,7 @@ public record MemberItem(
         newGeneration,
         null,
         newGeneration == generation ? proof : null,
-        newGeneration == generation ? signed : null);
+        newGeneration == generation ? signed : null,
+        null);
   }
 }

@@ -17,7 +17,7 @@ class WorkBudgetTest {
     int started = 0;
     for (int i = 0; i < seconds; i++) {
       now += 1_000 * MILLI;
-      budget.observe(now, runMillis * MILLI, waitMillis * MILLI);
+      budget.observe(now, runMillis * MILLI, waitMillis * MILLI, 0);
       while (budget.tryStart(now, work, 1)) {
         started++;
       }

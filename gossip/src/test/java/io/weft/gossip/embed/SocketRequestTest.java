@@ -254,7 +254,10 @@ class SocketRequestTest {
     return completedFuture(SMALL);
   }
 
-  /** Starts the member "old" of the last release, whose program gets the client's address as args[1]. */
+  /**
+   * Starts the member "old" of the last release, whose program gets the client's address as
+   * args[1].
+   */
   private Process startReleased(Path directory, String program) throws Exception {
     String launcher = System.getenv().getOrDefault("WEFT_RELEASED", "");
     new Prerequisite("released")

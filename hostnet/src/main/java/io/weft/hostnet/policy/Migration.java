@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over from filters inside endpoints' namespaces, which endpoint mode leaves.
- * Such a filter decides alone until every host has reported, and is removed only once the host's
- * rules are in force.
+ * Takes over from filters inside endpoints' namespaces, which endpoint mode leaves. Such a filter
+ * decides alone until every host has reported, and is removed only once the host's rules are in
+ * force.
  */
 final class Migration {
   private static final Logger LOG = LoggerFactory.getLogger(Migration.class);

@@ -223,7 +223,8 @@ public final class PolicyEnforcer {
 
   /** The current gap in enforcement, if any. Thread-safe. */
   public Optional<KernelSupport.Weakness> weakness() {
-    return rejects.addTo(kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness)));
+    return rejects.addTo(
+        kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness)));
   }
 
   /** The enforcement features that the kernel supports. */

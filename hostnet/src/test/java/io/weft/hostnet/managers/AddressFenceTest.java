@@ -7,7 +7,6 @@ import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.nftables.TableHolder;
 import io.weft.vxlan.desired.AddressExpiry;
-import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.driver.DriverChoice;
 import io.weft.vxlan.driver.TwoHosts;
@@ -18,7 +17,6 @@ import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.ReconcileDepth;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

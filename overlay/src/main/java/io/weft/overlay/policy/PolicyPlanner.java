@@ -5,7 +5,6 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.Plan;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.desired.DesiredNetwork;

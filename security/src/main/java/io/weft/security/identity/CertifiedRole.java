@@ -1,5 +1,6 @@
 package io.weft.security.identity;
 
+import io.weft.security.PublicApi;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -16,6 +17,7 @@ import org.bouncycastle.asn1.x500.style.IETFUtils;
  *
  * @param registryIndex when the host had this role, which orders it against a registry replica
  */
+@PublicApi
 public record CertifiedRole(boolean worker, long registryIndex) {
   private static final Pattern FORMAT = Pattern.compile("(admin|worker) (\\d{1,19})");
 

@@ -209,11 +209,6 @@ public final class ClusterCa {
   }
 
   /** Like {@link #sign}, but backdated to the CA's start, in case this clock is ahead. */
-  public X509Certificate signBackdated(CertificateRequest request, String nodeName, Instant now) {
-    return signBackdated(request, nodeName, now, null);
-  }
-
-  /** Issues a backdated certificate with an optional role. */
   public X509Certificate signBackdated(
       CertificateRequest request, String nodeName, Instant now, @Nullable CertifiedRole role) {
     return sign(request, nodeName, certificate.getNotBefore().toInstant(), now, role);

@@ -1,6 +1,7 @@
 package io.weft.security.identity;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.weft.security.PublicApi;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A node's permanent ID: the SHA-256 of its SubjectPublicKeyInfo (RFC 5280, section 4.1.2.7),
  * ordered as unsigned bytes. Stored as four longs, because every message compares and looks up IDs.
  */
+@PublicApi
 public final class NodeId implements Comparable<NodeId> {
   /** Length in bytes of an ID. */
   public static final int BYTES = 32;

@@ -1,5 +1,6 @@
 package io.weft.security.identity;
 
+import io.weft.security.PublicApi;
 import io.weft.security.files.SecretFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param caCertificate the issuer's certificate
  * @param otherCa the next or previous CA, also trusted during a rotation
  */
+@PublicApi
 public record NodeIdentity(
     NodeId id,
     String name,

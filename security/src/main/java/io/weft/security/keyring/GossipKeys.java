@@ -1,5 +1,6 @@
 package io.weft.security.keyring;
 
+import io.weft.security.PublicApi;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param sealEpoch the epoch used for encryption
  * @param revision the registry log index of the last change; 0 for the initial keyring
  */
+@PublicApi
 public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long revision) {
   /** Length in bytes of a secret. */
   public static final int SECRET_BYTES = 32;

@@ -1,5 +1,6 @@
 package io.weft.security.secret;
 
+import io.weft.security.PublicApi;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.Hkdf;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  * <p>Anyone with the secret can impersonate any member. To prevent that, use individual keys and a
  * managed {@link ClusterCa}.
  */
+@PublicApi
 public final class ClusterSecret {
   /** Length in bytes of the secret. */
   public static final int BYTES = 32;

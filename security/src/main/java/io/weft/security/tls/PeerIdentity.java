@@ -22,11 +22,6 @@ public final class PeerIdentity {
     return certificateOf(session).map(NodeCertificate::id);
   }
 
-  /** The peer's name; empty if it presented no certificate. */
-  public static Optional<String> nameOf(SSLSession session) {
-    return certificateOf(session).map(NodeCertificate::name);
-  }
-
   /** The peer's certificate subject; empty if it presented none. */
   public static Optional<NodeCertificate> certificateOf(SSLSession session) {
     return leaf(session)
@@ -44,18 +39,6 @@ public final class PeerIdentity {
   /** The role in the peer's certificate, if it has one. */
   public static Optional<CertifiedRole> roleOf(SSLSession session) {
     return leaf(session).flatMap(CertifiedRole::of);
-  }
-
-  /** The CA in the peer's chain, if any. A joining host may trust it, since its token pinned it. */
-  public static Optional<X509Certificate> caOf(SSLSession session) {
-    try {
-      Certificate[] chain = session.getPeerCertificates();
-      return chain.length == 2 && chain[1] instanceof X509Certificate ca
-          ? Optional.of(ca)
-          : Optional.empty();
-    } catch (SSLPeerUnverifiedException e) {
-      return Optional.empty();
-    }
   }
 
   private static Optional<X509Certificate> leaf(SSLSession session) {

@@ -53,11 +53,6 @@ public final class TlsContexts {
     return context(keys(identity), trust(identity, peerCheck, clock), true);
   }
 
-  /** As {@link #joiner(String, String)}, for a cluster of any name. */
-  public static SslContext joiner(String caFingerprint) {
-    return joiner(caFingerprint, null);
-  }
-
   /**
    * Creates a client context for a joining host, which has no certificate. The server's chain must
    * end in the pinned CA.

@@ -23,9 +23,4 @@ public final class TokenSecrets {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
-
-  /** Checks a secret against a hash in constant time. */
-  public static boolean matches(byte[] hash, String secret) {
-    return MessageDigest.isEqual(hash, hash(secret));
-  }
 }

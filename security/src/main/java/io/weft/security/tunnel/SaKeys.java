@@ -41,11 +41,6 @@ public record SaKeys(int spi, byte[] key32, byte[] salt4, int processors) {
     salt4 = salt4.clone();
   }
 
-  /** Creates an SA shared by all CPUs. */
-  public SaKeys(int spi, byte[] key32, byte[] salt4) {
-    this(spi, key32, salt4, 0);
-  }
-
   @Override
   public byte[] key32() {
     return key32.clone();

@@ -27,6 +27,7 @@ import io.netty.util.concurrent.Future;
 import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.KeyPairs;
+import io.weft.security.identity.NodeCertificate;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +37,6 @@ import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
@@ -190,7 +190,8 @@ class TlsHandshakeTest {
         meet(TlsContexts.server(ALICE, PeerCheck.NONE), TlsContexts.client(BOB, PeerCheck.NONE));
     assertThat(meeting.bothAgree()).isTrue();
     assertThat(PeerIdentity.of(meeting.clientSession)).contains(ALICE.id());
-    assertThat(PeerIdentity.nameOf(meeting.clientSession)).contains("alice");
+    assertThat(PeerIdentity.certificateOf(meeting.clientSession).map(NodeCertificate::name))
+        .contains("alice");
     assertThat(PeerIdentity.of(meeting.serverSession)).contains(BOB.id());
     assertThat(meeting.serverSession.getProtocol()).isEqualTo("TLSv1.3");
     assertThat(groupOfServerHello(meeting.wireFromServer)).isEqualTo(HYBRID_GROUP);
@@ -273,7 +274,7 @@ class TlsHandshakeTest {
     assertThat(meeting.bothAgree()).isTrue();
     assertThat(PeerIdentity.of(meeting.serverSession)).isEmpty();
     assertThat(PeerIdentity.of(meeting.clientSession)).contains(ALICE.id());
-    assertThat(PeerIdentity.caOf(meeting.clientSession)).isEqualTo(Optional.of(BLUE.certificate()));
+    assertThat(meeting.clientSession.getPeerCertificates()).endsWith(BLUE.certificate());
     assertThat(groupOfServerHello(meeting.wireFromServer)).isEqualTo(HYBRID_GROUP);
     assertThat(meeting.heardByServer).asString().isEqualTo("hello");
   }
@@ -281,7 +282,9 @@ class TlsHandshakeTest {
   @Test
   void aJoinerWithAnotherPinRefusesBeforeItSendsAnything() throws Exception {
     Meeting meeting =
-        meet(TlsContexts.server(ALICE, PeerCheck.NONE), TlsContexts.joiner(FOREIGN.fingerprint()));
+        meet(
+            TlsContexts.server(ALICE, PeerCheck.NONE),
+            TlsContexts.joiner(FOREIGN.fingerprint(), null));
     assertThat(meeting.clientCause).hasStackTraceContaining("does not match the join token");
     assertThat(meeting.heardByServer).isEmpty();
   }

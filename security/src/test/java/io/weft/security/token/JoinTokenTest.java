@@ -67,13 +67,12 @@ class JoinTokenTest {
     JoinToken token = new JoinToken("aaaaaaaaaa", SECRET, HASH);
     byte[] hash = token.secretHash();
     assertThat(hash).hasSize(32);
-    assertThat(TokenSecrets.matches(hash, SECRET)).isTrue();
+    assertThat(TokenSecrets.hash(SECRET)).isEqualTo(hash);
     for (int i = 0; i < SECRET.length(); i++) {
       StringBuilder other = new StringBuilder(SECRET);
       other.setCharAt(i, 'z');
-      assertThat(TokenSecrets.matches(hash, other.toString())).isFalse();
+      assertThat(TokenSecrets.hash(other.toString())).isNotEqualTo(hash);
     }
-    assertThat(TokenSecrets.matches(new byte[0], SECRET)).isFalse();
-    assertThat(TokenSecrets.matches(hash, "")).isFalse();
+    assertThat(TokenSecrets.hash("")).isNotEqualTo(hash);
   }
 }

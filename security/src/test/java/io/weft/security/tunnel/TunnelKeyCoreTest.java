@@ -461,7 +461,7 @@ class TunnelKeyCoreTest {
     InboundKeys inbound = new InboundKeys(HIGH, new SpiPool(new SplittableRandom(1), 0));
     hosts.strict = false;
     for (int spi = 300; spi <= 300 + InboundKeys.MAX; spi++) {
-      inbound.install(new SaKeys(spi, new byte[32], new byte[4]), hosts.low);
+      inbound.install(new SaKeys(spi, new byte[32], new byte[4], 0), hosts.low);
     }
     assertThat(hosts.low.inbound).hasSize(InboundKeys.MAX).doesNotContainKey(300);
     inbound.confirm(300, 5);
@@ -471,7 +471,8 @@ class TunnelKeyCoreTest {
 
   @Test
   void keysAreNeverShown() {
-    assertThat(new SaKeys(300, new byte[32], new byte[4]).toString()).isEqualTo("SaKeys[spi 300]");
+    assertThat(new SaKeys(300, new byte[32], new byte[4], 0).toString())
+        .isEqualTo("SaKeys[spi 300]");
   }
 
   /** The link breaks and comes back; the exchange begins, and the answer is lost or arrives. */

@@ -42,7 +42,7 @@ final class TwoHosts {
     final NodeId self;
     final NodeId other;
     final TreeMap<Integer, SaKeys> inbound = new TreeMap<>();
-    SaKeys outbound = new SaKeys(SaKeys.MIN_SPI, new byte[32], new byte[4]);
+    SaKeys outbound = new SaKeys(SaKeys.MIN_SPI, new byte[32], new byte[4], 0);
     boolean hasOutbound;
     int installs;
     TunnelKeyCore core;

@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
  */
 final class Dispatcher {
   /**
-   * Tasks that begin without a delay, although in any order. Tests rely on a listener
-   * having caught up whenever the script runs.
+   * Tasks that begin without a delay, although in any order. Tests rely on a listener having caught
+   * up whenever the script runs.
    */
   private static final Set<String> PROMPT =
       Set.of("weft-listener", "weft-resolver", "weft-member-ended");

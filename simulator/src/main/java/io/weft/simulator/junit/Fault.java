@@ -26,7 +26,9 @@ public enum Fault {
   CRASH_AT_SYNC(RandomKind.FULL_DISK),
   /** Pauses some hosts' processes. */
   PAUSE(RandomKind.PAUSE),
-  /** Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end. */
+  /**
+   * Sets some hosts' wall clocks up to two minutes ahead or behind, until the random faults end.
+   */
   CLOCK_JUMP(RandomKind.CLOCK_JUMP),
   /** Runs some hosts' clocks and timers up to 5% fast or slow. */
   CLOCK_DRIFT(RandomKind.CLOCK_DRIFT),

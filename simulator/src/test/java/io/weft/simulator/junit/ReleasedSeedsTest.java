@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.embed.Membership;
 import io.weft.simulator.fleet.RunResult;
-import java.time.Clock;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,8 +17,17 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ReleasedSeedsTest {
   private static final Fault[] RECORDED_KINDS = {
-    Fault.PARTITION, Fault.ONE_WAY, Fault.BRIDGE, Fault.DELAY, Fault.LOSS, Fault.CRASH, Fault.CRASH_AT_SYNC,
-    Fault.PAUSE, Fault.CLOCK_JUMP, Fault.CLOCK_DRIFT, Fault.HOLD
+    Fault.PARTITION,
+    Fault.ONE_WAY,
+    Fault.BRIDGE,
+    Fault.DELAY,
+    Fault.LOSS,
+    Fault.CRASH,
+    Fault.CRASH_AT_SYNC,
+    Fault.PAUSE,
+    Fault.CLOCK_JUMP,
+    Fault.CLOCK_DRIFT,
+    Fault.HOLD
   };
 
   private static List<List<String>> schedules(

@@ -4,7 +4,6 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.Manager;
 import io.weft.vxlan.manager.ReconcileDepth;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Manages tunnels, bridges, VXLAN devices and their entries through a driver. */

@@ -12,7 +12,6 @@ import io.weft.vxlan.detached.DetachedEncryptor;
 import io.weft.vxlan.esp.AeadProvider;
 import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
-import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.reconcile.TapLayout;
@@ -74,7 +73,9 @@ final class UserDataPlane implements DataPlane {
     int ports = encryptor.ports();
     networks =
         new NetworkApplier(
-            host, new EncryptorDevices(encryptor, fdb, inside, hostNamespace), config.vxlanPort(),
+            host,
+            new EncryptorDevices(encryptor, fdb, inside, hostNamespace),
+            config.vxlanPort(),
             ports == 0 ? TapLayout.NONE : new TapLayout(ports, new Steering(ports)::queueOf));
     probes = new ProbeNetwork(config, inside);
   }

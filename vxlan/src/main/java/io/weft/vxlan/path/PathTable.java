@@ -114,13 +114,12 @@ final class PathTable {
   boolean apply(Contents desired) {
     applied = null;
     boolean repaired =
-        reconciler
-            .apply(
-                desired,
-                rules -> {
-                  writeInput(rules, desired);
-                  writeOutput(rules, desired);
-                });
+        reconciler.apply(
+            desired,
+            rules -> {
+              writeInput(rules, desired);
+              writeOutput(rules, desired);
+            });
     applied = repaired ? null : desired; // a damaged table's counters prove no silence
     return repaired;
   }
@@ -158,19 +157,18 @@ final class PathTable {
       // After decryption, so that the kernel keeps reporting the real source.
       rules.rule(INPUT).openedBy(Xfrm.REQUEST_ID).openedUnder(spis).setSource(peer).accept();
     }
-      rules.counter(DIVERTED);
-      rules.chain(DIVERT, TableChange.INPUT, KernelIds.CHAIN_PATH_DIVERT);
-      List<Integer> spis = Stream.concat(Stream.of(0), desired.relayed().stream()).toList();
-      if (!desired.relayed().isEmpty()) {
-        // The next hop would not see a congestion mark, so it becomes a loss.
-        boolean ipv6 = esp.getAddress() instanceof Inet6Address;
-        toEspPort(rules.rule(DIVERT).to(esp.getAddress()).congested(ipv6), desired.relayed())
-            .drop();
-      }
-      toEspPort(rules.rule(DIVERT).to(esp.getAddress()), spis)
-          .count(DIVERTED)
-          .setUdpPort(desired.sidePort())
-          .accept();
+    rules.counter(DIVERTED);
+    rules.chain(DIVERT, TableChange.INPUT, KernelIds.CHAIN_PATH_DIVERT);
+    List<Integer> spis = Stream.concat(Stream.of(0), desired.relayed().stream()).toList();
+    if (!desired.relayed().isEmpty()) {
+      // The next hop would not see a congestion mark, so it becomes a loss.
+      boolean ipv6 = esp.getAddress() instanceof Inet6Address;
+      toEspPort(rules.rule(DIVERT).to(esp.getAddress()).congested(ipv6), desired.relayed()).drop();
+    }
+    toEspPort(rules.rule(DIVERT).to(esp.getAddress()), spis)
+        .count(DIVERTED)
+        .setUdpPort(desired.sidePort())
+        .accept();
   }
 
   private RuleWriter toEspPort(RuleWriter rule, List<Integer> spis) {
@@ -180,12 +178,12 @@ final class PathTable {
   private void writeOutput(Ruleset rules, Contents desired) {
     rules.routingChain(OUTPUT, KernelIds.CHAIN_PATH_REWRITE);
     rules.chain(HOPS);
-      rules
-          .rule(OUTPUT)
-          .protocol(UDP)
-          .fromPort(desired.sidePort())
-          .setUdpSourcePort(esp.getPort())
-          .accept();
+    rules
+        .rule(OUTPUT)
+        .protocol(UDP)
+        .fromPort(desired.sidePort())
+        .setUdpSourcePort(esp.getPort())
+        .accept();
     rules.rule(OUTPUT).protocol(UDP).fromPort(esp.getPort()).jump(HOPS);
     // A plaintext frame may have that source port too, and must not escape its policy (INV-SEC-1).
     rules.rule(HOPS).protocol(UDP).is(Field.DESTINATION_PORT, vxlanPort).accept();

@@ -12,7 +12,6 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.KernelException.Kind;
 import java.net.InetAddress;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

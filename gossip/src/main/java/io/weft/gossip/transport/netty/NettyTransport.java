@@ -296,11 +296,6 @@ public final class NettyTransport implements Transport {
             });
   }
 
-  /** Checks a port, and reports only success. */
-  public void checkPort(PeerAddress to, Runnable open) {
-    checkPort(to, open, () -> {});
-  }
-
   /**
    * Opens and closes a TCP connection without TLS. Calls back on a transport thread: {@code open}
    * on success, and {@code silent} if there was none within {@link #PORT_SILENCE_MILLIS}. A late

@@ -159,7 +159,7 @@ class NettyTransportTest extends TransportContract {
                     .execute(() -> b.send(link, Channel.JOIN, new byte[] {42}))));
     assertThat(
             JoinClient.ask(
-                b.localAddress(), TlsContexts.joiner(ca.fingerprint()), new byte[1], 60_000))
+                b.localAddress(), TlsContexts.joiner(ca.fingerprint(), null), new byte[1], 60_000))
         .containsExactly(42);
   }
 
@@ -170,7 +170,10 @@ class NettyTransportTest extends TransportContract {
     assertThatThrownBy(
             () ->
                 JoinClient.ask(
-                    b.localAddress(), TlsContexts.joiner(ca.fingerprint()), new byte[1], 60_000))
+                    b.localAddress(),
+                    TlsContexts.joiner(ca.fingerprint(), null),
+                    new byte[1],
+                    60_000))
         .isInstanceOf(CutOffException.class)
         .hasMessageContaining("the peer closed the link");
   }
@@ -195,7 +198,10 @@ class NettyTransportTest extends TransportContract {
     assertThatThrownBy(
             () ->
                 JoinClient.ask(
-                    b.localAddress(), TlsContexts.joiner(ca.fingerprint()), new byte[1], 60_000))
+                    b.localAddress(),
+                    TlsContexts.joiner(ca.fingerprint(), null),
+                    new byte[1],
+                    60_000))
         .hasMessageContaining("edge is a worker and must not see the token; join through an admin");
   }
 
@@ -245,7 +251,7 @@ class NettyTransportTest extends TransportContract {
             () ->
                 JoinClient.ask(
                     b.localAddress(),
-                    TlsContexts.joiner(otherCa.fingerprint()),
+                    TlsContexts.joiner(otherCa.fingerprint(), null),
                     new byte[1],
                     30_000))
         .isInstanceOf(IOException.class)
@@ -277,7 +283,10 @@ class NettyTransportTest extends TransportContract {
     assertThatThrownBy(
             () ->
                 JoinClient.ask(
-                    b.localAddress(), TlsContexts.joiner(ca.fingerprint()), new byte[1], 30_000))
+                    b.localAddress(),
+                    TlsContexts.joiner(ca.fingerprint(), null),
+                    new byte[1],
+                    30_000))
         .isInstanceOf(NotReachedException.class)
         .hasMessageContaining(b.localAddress().toString());
   }

@@ -7,7 +7,6 @@ import io.weft.hostnet.filter.PortFilters;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
-import io.weft.hostnet.policy.KernelSupport;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.netlink.Netlink;

@@ -29,7 +29,6 @@ import io.weft.overlay.planner.Planner;
 import io.weft.overlay.planner.PlannerInput;
 import io.weft.overlay.policy.PolicyPlanner;
 import io.weft.overlay.records.ClusterEndpoints;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.tunnelhealth.PathStatus;

@@ -40,8 +40,7 @@ public record DesiredPolicy(
   }
 
   /** Creates a policy without an owner or restored endpoints. */
-  public DesiredPolicy(
-      long revision, List<FilterNetwork> networks, boolean anyEgress) {
+  public DesiredPolicy(long revision, List<FilterNetwork> networks, boolean anyEgress) {
     this(revision, networks, anyEgress, Set.of(), 0, false);
   }
 
