@@ -84,9 +84,7 @@ public final class KubernetesCommand implements CommandProvider, Callable<Intege
                 })
             .run(config, flags);
       } catch (IOException | RuntimeException e) {
-        if (!NodeCondition.mayRollBack(data)) {
-          new NodeCondition(client, options).reportStopped(); // a killed predecessor could not
-        }
+        new NodeCondition(client, options).reportStopped(); // a killed predecessor could not
         ApiException refusal =
             switch (e) {
               case ApiException known -> known;

@@ -6,10 +6,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.weft.node.datadir.HostFiles;
-import io.weft.overlay.registry.Capability;
-import io.weft.overlay.registry.state.FeatureLevel;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -62,28 +58,12 @@ final class NodeCondition {
     }
   }
 
-  /** Whether the saved registry allows a rollback to 0.2.0, which never clears the condition. */
-  static boolean mayRollBack(HostFiles files) {
-    try {
-      var saved = files.replica().load();
-      return saved != null
-          && !Capability.STOPPED_CONDITION.availableAt(
-              FeatureLevel.ofSnapshot(saved.state().toByteArray()));
-    } catch (IOException | RuntimeException _) {
-      return false; // 0.2.0 could not read it either
-    }
-  }
-
-  void stopUpdating() {
-    stopped = true;
-  }
-
   /**
    * Reports that the agent has stopped. This is best effort, because an API server that is down
    * must not delay a restart.
    */
   void reportStopped() {
-    stopUpdating();
+    stopped = true;
     if (options.nodeCondition) {
       try {
         var _ = Thread.startVirtualThread(this::writeStopped).join(STOP_TIMEOUT);

@@ -8,7 +8,6 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Role;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,12 +76,6 @@ final class NodeController implements AutoCloseable {
   private final DataPlaneCgroup cgroup;
   private long watchingNanos = System.nanoTime();
   private volatile boolean stopped;
-
-  /**
-   * Whether to set the Node's condition on shutdown. False while the next agent may be 0.2.0, which
-   * never clears it.
-   */
-  private volatile boolean reportsStop;
 
   private NodeController(
       KubernetesClient client,
@@ -174,7 +167,6 @@ final class NodeController implements AutoCloseable {
   }
 
   private void reconcile() {
-    reportsStop = calls.supports(Capability.STOPPED_CONDITION);
     ClusterState state = calls.cluster(ClusterState::of);
     if (state.self().isEmpty()) {
       return; // the registry is not synchronized yet
@@ -253,11 +245,7 @@ final class NodeController implements AutoCloseable {
   public void close() throws IOException {
     stopped = true;
     watches.close();
-    if (reportsStop) {
-      condition.reportStopped();
-    } else {
-      condition.stopUpdating();
-    }
+    condition.reportStopped();
     cgroup.adoptHelpers();
   }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One version of the {@link Roster}, as stored in a ConfigMap. The data maps hosts to Nodes. The
- * rest is in annotations, because older agents delete data that they do not know.
+ * rest is in annotations.
  */
 record NodeRoster(String version, Roster roster) {
   static final String NAME = "weft-nodes";

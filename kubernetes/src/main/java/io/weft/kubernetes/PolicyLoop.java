@@ -9,7 +9,6 @@ import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.HostState;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
@@ -62,7 +61,7 @@ final class PolicyLoop implements AutoCloseable {
         if (source.watch.isCurrent()) {
           attempt(
               "kubernetes-policy-copies",
-              "until that is fixed, hosts outside Kubernetes and older nodes keep the previous policies",
+              "until that is fixed, hosts outside Kubernetes keep the previous policies",
               this::reconcileCopies);
           attempt(
               "kubernetes-policy",
@@ -109,10 +108,9 @@ final class PolicyLoop implements AutoCloseable {
             .filter(member -> member.present() && member.version() > 0)
             .collect(
                 Collectors.toMap(Member::id, m -> !m.labels().containsKey(ClusterState.WATCHING)));
-    return !core.registry().supports(Capability.WATCHED_POLICIES)
-        || core.registry().hosts().stream()
-            .filter(host -> host.state() == HostState.ACTIVE)
-            .anyMatch(host -> outside.getOrDefault(host.id(), copied));
+    return core.registry().hosts().stream()
+        .filter(host -> host.state() == HostState.ACTIVE)
+        .anyMatch(host -> outside.getOrDefault(host.id(), copied));
   }
 
   private void reportRejected() {

@@ -86,9 +86,6 @@ final class PolicySync {
   void copy(PolicyIndex watched) {
     pass(watched, backend::refresh);
     if (dirty.isEmpty()) {
-      if (!incomplete.isEmpty() && lacksPlaceholderSlot()) {
-        freeSlot();
-      }
       requireAccepted(setPlaceholder(placeholder()));
     }
   }
@@ -190,7 +187,7 @@ final class PolicySync {
                 .computeIfAbsent(namespace, _ -> new TreeMap<>())
                 .put(
                     PolicyTranslation.wholeId(policy),
-                    "on hosts outside Kubernetes and older nodes only: " + cause));
+                    "on hosts outside Kubernetes only: " + cause));
     return refusal.isEmpty();
   }
 
@@ -211,35 +208,6 @@ final class PolicySync {
             <= Math.max(
                 (double) before.bytes(),
                 share * (RegistryLimits.MAX_POLICIES_BYTES - RegistryLimits.MAX_POLICY_BYTES));
-  }
-
-  /**
-   * Whether the registry is too full to add the placeholder. Release 0.2.0 fills it to the last
-   * entry.
-   */
-  private boolean lacksPlaceholderSlot() {
-    PolicyIndex stored = backend.stored();
-    return stored.size() >= backend.capacity() && stored.get(isolateAll.id()).isEmpty();
-  }
-
-  /** Removes a copy whose pods stay isolated without it, which can only deny more. */
-  private void freeSlot() {
-    backend.catchUp();
-    PolicyIndex stored = backend.stored();
-    if (lacksPlaceholderSlot()) {
-      stored
-          .all()
-          .filter(policy -> isCovered(policy, stored))
-          .min(Comparator.comparingLong(policy -> policy.rules().count()))
-          .map(Policy::id)
-          .ifPresent(this::remove);
-    }
-  }
-
-  private boolean isCovered(Policy policy, PolicyIndex stored) {
-    return translation.namespaceOf(policy).stream()
-        .flatMap(namespace -> translation.inNamespace(stored, namespace).values().stream())
-        .anyMatch(other -> covers(other.policy(), policy));
   }
 
   /** Whether the other entry isolates every pod that the policy does, in the same directions. */

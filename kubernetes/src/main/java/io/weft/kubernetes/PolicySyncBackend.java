@@ -5,7 +5,6 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.query.EndpointQueries;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryLimits;
@@ -27,9 +26,7 @@ record PolicySyncBackend(CoreClient calls, PolicySource source) implements Polic
 
   @Override
   public int capacity() {
-    return calls.supports(Capability.MANY_POLICIES)
-        ? RegistryLimits.MAX_POLICIES
-        : RegistryLimits.MAX_POLICIES_LEVEL_2;
+    return RegistryLimits.MAX_POLICIES;
   }
 
   @Override

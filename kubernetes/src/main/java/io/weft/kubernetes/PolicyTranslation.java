@@ -146,7 +146,8 @@ record PolicyTranslation(String network) {
   }
 
   /**
-   * A policy's registry entries. Older nodes derive the same ones, or they would undo each write.
+   * A policy's registry entries. Every node must derive the same ones, or nodes would undo each
+   * other's writes.
    */
   List<Policy> entries(Policy whole) {
     return PolicyCommands.defect(whole).isEmpty() ? List.of(whole) : split(whole);

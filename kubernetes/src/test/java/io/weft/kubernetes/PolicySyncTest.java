@@ -54,7 +54,7 @@ class PolicySyncTest implements PolicySync.Backend {
   }
 
   @Test
-  void aLaggingWatchDoesNotRemoveWhatAnOlderNodeHasAdded() {
+  void aLaggingWatchDoesNotRemoveWhatAnotherNodeHasAdded() {
     stored = index(deny);
     onServer = index(deny);
     sync.copy(PolicyIndex.EMPTY);
@@ -91,22 +91,6 @@ class PolicySyncTest implements PolicySync.Backend {
     copy(deny);
     assertThat(stored.all()).containsExactly(deny);
     assertThat(sync.rejected()).isEmpty();
-  }
-
-  @Test
-  void aRegistryThatAnOlderNodeFilledGivesUpAnAllowCopyForThePlaceholder() {
-    Policy sole = policy("alone", "web", ALLOW);
-    Policy egress = policy("shop", "out", "{policyTypes: [Egress]}");
-    Policy web = policy("shop", "web", "{podSelector: {matchLabels: {app: web}}, ingress: [{}]}");
-    capacity = 4;
-    stored = index(sole, egress, deny, web);
-
-    IntStream.range(0, 3).forEach(_ -> copy(sole, egress, deny, web, policy("late", "deny", DENY)));
-
-    assertThat(committed)
-        .containsExactly(
-            new PolicyCommands.RemovePolicy(web.id()), apply(TRANSLATION.isolate(List.of("late"))));
-    assertThat(sync.rejected()).containsKey(web.id());
   }
 
   @Test

@@ -235,29 +235,8 @@ final class PartitionNemesis implements Nemesis {
   }
 
   private record Cut(
-      LiveCluster cluster,
-      List<String> voters,
-      String kind,
-      List<List<String>> groups,
-      Loss loss,
-      boolean routable)
+      LiveCluster cluster, List<String> voters, String kind, List<List<String>> groups, Loss loss)
       implements Disturbance {
-    Cut(
-        LiveCluster cluster,
-        List<String> voters,
-        String kind,
-        List<List<String>> groups,
-        Loss loss) {
-      this(
-          cluster,
-          voters,
-          kind,
-          groups,
-          loss,
-          ROUTABLE.contains(kind)
-              && cluster.client(cluster.hosts().getFirst()).status().featureLevel() > 1);
-    }
-
     Cut {
       groups = List.copyOf(groups);
     }
@@ -265,7 +244,7 @@ final class PartitionNemesis implements Nemesis {
     @Override
     public FaultAction act() {
       FaultAction act = FaultAction.of(new Fault.Partition(groups));
-      if (routable) {
+      if (ROUTABLE.contains(kind)) {
         act = act.flagged(FaultSpan.ROUTABLE);
       }
       if (loss != Loss.ALL && act.value() instanceof ObjectNode value) {
@@ -283,7 +262,7 @@ final class PartitionNemesis implements Nemesis {
     @Override
     public boolean leavesMajority() {
       // The registry's voters talk over links, and those are TCP.
-      return routable
+      return ROUTABLE.contains(kind)
           || loss == Loss.UDP
           || voters.stream().anyMatch(voter -> reached(voter) > voters.size() / 2);
     }

@@ -115,11 +115,6 @@ final class Deployment {
   }
 
   void create(Client client) {
-    if (cluster.client(first).status().featureLevel() < 2) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "the workload 'features' needs feature level 2; upgrade from 0.2.0 or later, or use 'traffic'");
-    }
     network.makeWithReserved(client);
     listen();
     List.of(first, second, third).forEach(this::connectLan);

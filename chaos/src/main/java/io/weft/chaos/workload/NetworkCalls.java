@@ -52,8 +52,7 @@ final class NetworkCalls {
           try {
             return keyed(name, cluster.client(host).createNetwork(request).id());
           } catch (ApiException e) {
-            // Level 1 builds use the second wording.
-            if (e.line().contains("already exists") || e.line().contains("is there already")) {
+            if (e.line().contains("already exists")) {
               return keyed(name, null);
             }
             throw e;

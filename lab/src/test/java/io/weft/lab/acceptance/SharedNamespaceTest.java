@@ -20,7 +20,6 @@ final class SharedNamespaceTest {
 
   @Test
   void everyAddressIsReachableAndADetachRemovesItsRules(AcceptanceLab lab) throws Exception {
-    until("sources are checked", () -> lab.client(2).status().featureLevel() >= 2);
     lab.client(1).createNetwork(NetworkCreation.overlay(NETWORK, "10.187.0.0/16", "fd00:187::/64"));
     Path client = lab.attach(1, NETWORK, "twice-client").netns();
     var first = lab.attach(2, NETWORK, "twice-first");

@@ -91,7 +91,7 @@ public final class RotatingAuditLog implements AutoCloseable {
     inode = inode();
     SecretFiles.force(files.directory());
     if (Files.size(file) == 0 && synced.index() > 0) {
-      // An older release, which ignores the head file, resumes from this entry.
+      // Keeps the chain verifiable after logrotate has deleted the files before this one.
       open.record("audit-log-continued", Map.of());
     }
     size = Files.size(file);

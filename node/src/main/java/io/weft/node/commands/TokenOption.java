@@ -37,10 +37,7 @@ final class TokenOption {
       return InputFiles.read(tokenFile, MAX_TOKEN_KIB);
     }
     if (token != null) {
-      // 0.1.0 accepted "--token @FILE", and no token starts with '@'.
-      return token.startsWith("@")
-          ? InputFiles.read(Path.of(token.substring(1)), MAX_TOKEN_KIB)
-          : token;
+      return token;
     }
     String variable = System.getenv("WEFT_TOKEN");
     if (variable == null) {

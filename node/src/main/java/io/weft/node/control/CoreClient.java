@@ -13,7 +13,6 @@ import io.weft.overlay.agent.query.PeerQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.agent.query.ReplicaQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
@@ -122,10 +121,6 @@ public final class CoreClient {
 
   public NodeIdentity identity() {
     return read(ClusterQueries::identity);
-  }
-
-  public boolean supports(Capability capability) {
-    return registry(registry -> registry.supports(capability));
   }
 
   /** Queues an input that has no response. */

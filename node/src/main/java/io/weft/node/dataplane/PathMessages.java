@@ -51,7 +51,7 @@ public final class PathMessages {
         "packets over %d bytes are lost on the path to %s: the underlay MTU is %d bytes, not %d; "
             .formatted(status.passesBytes(), address(peer), carried, wanted);
     return status.passesBytes() >= DesiredNetwork.MIN_MTU
-        ? what + "raise the underlay MTU, or wait for Weft to lower its own (at feature level 2)"
+        ? what + "raise the underlay MTU, or wait for Weft to lower its own"
         : what + "this is below the minimum for any network, so raise the underlay MTU";
   }
 

@@ -72,7 +72,7 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
     return new AgentProgram(command, command);
   }
 
-  /** A copy of this program, advertising at most this feature level; level 1 builds ignore that. */
+  /** A copy of this program, advertising at most this feature level. */
   public AgentProgram withMaxFeatureLevel(int level) {
     List<String> env = List.of("env", "WEFT_MAX_FEATURE_LEVEL=" + level);
     return new AgentProgram(with(env, agentPrefix), with(env, shortPrefix));

@@ -18,7 +18,6 @@ import io.weft.node.config.SavedSettings;
 import io.weft.node.datadir.DirectoryLock;
 import io.weft.node.datadir.HostFiles;
 import io.weft.node.runtime.RuntimeAdapter;
-import io.weft.overlay.registry.Capability;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -143,7 +142,7 @@ public final class HostUp {
       awaitDocker(name);
     }
     TokenView token = firstHost && quorum ? joinToken(tokenFile, TOKEN) : null;
-    String workerToken = token == null ? null : workerToken(status);
+    String workerToken = token == null ? null : workerToken();
     return new UpView(
         status.node(),
         status.name(),
@@ -348,10 +347,7 @@ public final class HostUp {
     }
   }
 
-  private @Nullable String workerToken(StatusView status) throws IOException {
-    if (!Capability.ROLES.availableAt(status.featureLevel())) {
-      return null;
-    }
+  private @Nullable String workerToken() throws IOException {
     try {
       return joinToken(tokenFile.resolveSibling(HostFiles.WORKER_TOKEN), WORKER_TOKEN).token();
     } catch (ApiException e) {

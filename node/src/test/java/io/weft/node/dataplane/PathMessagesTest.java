@@ -42,7 +42,7 @@ class PathMessagesTest {
     assertThat(line)
         .isEqualTo(
             "packets over 1356 bytes are lost on the path to 10.0.0.2: the underlay MTU is 1448"
-                + " bytes, not 1500; raise the underlay MTU, or wait for Weft to lower its own (at feature level 2)");
+                + " bytes, not 1500; raise the underlay MTU, or wait for Weft to lower its own");
 
     assertThat(EspOverhead.innerMtu(1448, LOCAL, Encapsulation.ESP_IN_UDP)).isEqualTo(1356);
     assertThat(fault(PathState.DEGRADED, MemberState.ALIVE, 1000, Encapsulation.ESP, false))

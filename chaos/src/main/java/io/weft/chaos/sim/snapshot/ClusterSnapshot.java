@@ -59,8 +59,9 @@ public record ClusterSnapshot(Scenario scenario, List<String> warnings) {
         new Work.SetVoters(VOTERS_MILLIS, voters, 0, live.voters().policy().replaceAfterMillis()));
     work.addAll(SnapshotWorkload.of(live, hosts, warnings));
     SortedMap<String, String> config = new TreeMap<>(live.topology().settings());
-    if (live.featureLevel() < FeatureLevel.SUPPORTED) {
-      config.put("maxFeatureLevel", String.valueOf(live.featureLevel()));
+    int level = Math.max(FeatureLevel.OLDEST, live.featureLevel());
+    if (level < FeatureLevel.SUPPORTED) {
+      config.put("maxFeatureLevel", String.valueOf(level));
     }
     SnapshotLatency latency = SnapshotLatency.of(live, hosts, warnings);
     SnapshotUnderlay underlay = new SnapshotUnderlay(live, hosts);

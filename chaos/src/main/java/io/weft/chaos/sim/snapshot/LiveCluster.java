@@ -39,20 +39,11 @@ record LiveCluster(
   static LiveCluster read(ApiClient client) {
     ApiClient agent = client.local();
     StatusView status = agent.status();
-    TopologyView topology =
-        found(() -> agent.get("/v1/topology", TopologyView.class))
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.REFUSED,
-                        "this agent ("
-                            + status.version()
-                            + ") is too old for snapshots; upgrade it, or use an upgraded host"));
     return new LiveCluster(
         status.cluster(),
         status.node(),
         status.featureLevel(),
-        topology,
+        agent.get("/v1/topology", TopologyView.class),
         agent.voters(),
         agent.tunnels().tunnels(),
         agent.networks().networks(),

@@ -33,6 +33,7 @@ import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.policies.PolicyCommands;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
 import io.weft.testing.Prerequisite;
@@ -219,7 +220,7 @@ final class PolicyRig implements AutoCloseable {
     run(
         new ClusterCommands.CreateGenesis(
             "c", Blob.of(new byte[1]), NODE, "host", Blob.of(new byte[1]), 1_000));
-    run(RaiseFeatureLevel.to(3, registry));
+    run(RaiseFeatureLevel.to(FeatureLevel.SUPPORTED, registry));
     run(NetworkCommands.CreateNetwork.named("default"));
     network = registry.network("default").orElseThrow();
     one = new Node();
@@ -301,9 +302,8 @@ final class PolicyRig implements AutoCloseable {
     assertThat(registry.policies()).hasSameSizeAs(specs);
   }
 
-  /** Adds or replaces a policy in Weft's own format, at feature level 5. */
+  /** Adds or replaces a policy in Weft's own format. */
   void storeShort(String yaml) {
-    run(RaiseFeatureLevel.to(5, registry));
     PolicyViews.parse("test", yaml, "default", _ -> {})
         .forEach(view -> run(new PolicyCommands.ApplyPolicy(PolicyViews.policy(view))));
   }

@@ -11,7 +11,6 @@ import io.weft.overlay.format.NetworkPolicyWriter;
 import io.weft.overlay.format.PolicyWriter;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
-import io.weft.overlay.registry.policies.PolicyAdmission;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -160,7 +159,7 @@ class PolicyFileTest {
               assertThat(parse(Json.line(view))).isEqualTo(view);
               assertThat(Json.request(Json.bytes(view), PolicyView.class)).isEqualTo(view);
             });
-    assertThat(Json.line(parse(HEAD))).as("for older agents").doesNotContain("egress");
+    assertThat(Json.line(parse(HEAD))).doesNotContain("egress");
     String json =
         "{'name':'a','network':'b','select':{},'egress':[{'domain':'a.example'}]}"
             .replace('\'', '"');
@@ -257,8 +256,7 @@ egress:
             5)
         .forEach(
             (text, level) -> {
-              Policy policy =
-                  new PolicyAdmission(3, null).storable(PolicyViews.policy(parse(HEAD + text)));
+              Policy policy = PolicyViews.policy(parse(HEAD + text));
               assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level())
                   .isEqualTo(level);
             });

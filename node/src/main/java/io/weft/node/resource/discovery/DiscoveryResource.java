@@ -14,7 +14,6 @@ import io.weft.overlay.labels.Labelled;
 import io.weft.overlay.labels.PrometheusTargets;
 import io.weft.overlay.labels.TraefikConfig;
 import io.weft.overlay.records.LabelGroup;
-import io.weft.overlay.registry.Capability;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +30,7 @@ import java.util.Optional;
  * labels may hold secrets.
  */
 public final class DiscoveryResource {
-  private static final int TOKEN_BYTES = 32;
+  private static final int TOKEN_LENGTH = 64;
 
   private final CoreClient calls;
   private final Path file;
@@ -48,9 +47,8 @@ public final class DiscoveryResource {
   public synchronized DiscoveryTokenView enableDiscovery() {
     try {
       if (token().isEmpty()) {
-        byte[] secret = new byte[TOKEN_BYTES];
+        byte[] secret = new byte[TOKEN_LENGTH / 2];
         new SecureRandom().nextBytes(secret);
-        // Release 0.3.0 accepts no other length after a rollback.
         String prefix = DiscoveryQuery.TOKEN_PREFIX;
         String issued = prefix + HexFormat.of().formatHex(secret).substring(prefix.length());
         SecretFiles.write(file, issued.getBytes(StandardCharsets.US_ASCII));
@@ -105,10 +103,6 @@ public final class DiscoveryResource {
       throw new ApiException(
           ErrorKind.REFUSED, "the agent is still receiving the cluster's endpoints");
     }
-    if (!core.registry().supports(Capability.LABEL_GROUPS)) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "discovery requires feature level 3; upgrade every host first");
-    }
     return core.labelledEndpoints(tool, LabelGroup.SIDECARS);
   }
 
@@ -116,7 +110,7 @@ public final class DiscoveryResource {
     try {
       return Files.exists(file)
           ? Optional.of(new String(SecretFiles.read(file), StandardCharsets.US_ASCII).strip())
-              .filter(token -> token.length() == 2 * TOKEN_BYTES)
+              .filter(token -> token.length() == TOKEN_LENGTH)
           : Optional.empty();
     } catch (IOException e) {
       throw unusable(e);

@@ -7,7 +7,6 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.BandwidthOptions;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.security.identity.NodeId;
@@ -49,11 +48,8 @@ public final class EndpointViews {
       NodeId host,
       @Nullable LocalEndpoint local) {
     Optional<Network> network = registry.networkById(r.networkId());
-    // Below this level, another host may run a build that ignores the labels.
     Map<String, String> limits =
-        local != null || registry.supports(Capability.BANDWIDTH)
-            ? BandwidthOptions.of(WeftLabels.bandwidth(r.labels(), network)).texts()
-            : Map.of();
+        BandwidthOptions.of(WeftLabels.bandwidth(r.labels(), network)).texts();
     String ip = "";
     String ip6 = null;
     for (InetAddress address : r.ips()) {

@@ -1,10 +1,7 @@
 package io.weft.node.resource.explain;
 
 import io.weft.gossip.Member;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Json;
-import io.weft.node.api.view.StepView;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.access.PeerAccess;
 import io.weft.overlay.agent.query.EndpointQueries;
@@ -39,12 +36,6 @@ final class CheckDispatcher {
     return dispatcher;
   }
 
-  static StepView unverifiable(Member host) {
-    return AGENT.failed(
-        "cannot verify the path: " + host.name() + " runs an older version",
-        "upgrade " + host.name());
-  }
-
   static String unreachableHint(Member host) {
     return "check that %s is up and its agent runs, and allow TCP and UDP to %s"
         .formatted(host.name(), host.address());
@@ -62,15 +53,6 @@ final class CheckDispatcher {
       return Json.answer(response, CheckResponse.class);
     } catch (CompletionException | IOException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      if (cause instanceof ApiException refusal && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
-        boolean essential =
-            request.kind() == CheckRequest.Kind.PROBE
-                || request.kind() == CheckRequest.Kind.EXPOSED;
-        return CheckResponse.of(
-            essential
-                ? unverifiable(host)
-                : AGENT.met("its checks were skipped: " + refusal.line()));
-      }
       return CheckResponse.of(
           new Expectation("link", host.name() + " responds to this host")
               .failed(

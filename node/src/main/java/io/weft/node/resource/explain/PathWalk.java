@@ -155,9 +155,7 @@ final class PathWalk {
       return (sameHost(a, b) || published(a.address(false), b).map(this::add).orElse(true))
           && connects(a, b, b.address(false));
     }
-    return sameHost(a, b)
-        || steps.stream().anyMatch(step -> step.name().equals("tunnel"))
-        || add(CheckDispatcher.unverifiable(a.host()));
+    return true;
   }
 
   /**

@@ -18,9 +18,9 @@ import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.policy.ScanDetector;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.Network;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.net.InetAddress;
@@ -361,8 +361,8 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     if (unavailable != null) {
       return WorkloadFlowsView.missing(unavailable);
     }
-    if (!core.supports(Capability.HOST_POLICY)) {
-      return WorkloadFlowsView.missing("flows need feature level 2; upgrade every host");
+    if (!core.registry(RegistryView::created)) {
+      return WorkloadFlowsView.missing("it has not received the registry yet; try again");
     }
     long now = System.currentTimeMillis();
     List<String> gaps = new ArrayList<>();

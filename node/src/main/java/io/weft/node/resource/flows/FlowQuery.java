@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param labels further keys that identify a workload
  * @param thorough whether to catch up with the registry, and list every endpoint's open connections
  * @param outbound whether missing flows to outside addresses count as a gap
- * @param domains whether to group outside destinations by name, and include lookups; an older host
- *     neither sets nor reads it
+ * @param domains whether to group outside destinations by name, and include lookups
  */
 record FlowQuery(
     @Nullable String network,

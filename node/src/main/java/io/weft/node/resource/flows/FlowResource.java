@@ -1,7 +1,5 @@
 package io.weft.node.resource.flows;
 
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.FlowsView;
 import io.weft.node.api.view.SuggestionView;
 import io.weft.node.api.view.WorkloadFlowsView;
@@ -12,7 +10,6 @@ import io.weft.node.http.Route;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.policy.Party;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +73,6 @@ public final class FlowResource {
       @Param(name = "egress", description = "Also restrict outgoing connections.") boolean egress,
       @Param(name = "domains", description = "Allow outside destinations by name; implies egress.")
           boolean domains) {
-    if (domains && !calls.supports(Capability.EGRESS_RULES)) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "domain rules need feature level 4; upgrade every host, or use --egress");
-    }
     Network network = calls.network(name);
     WorkloadFlowsView observed =
         cluster.collect(
@@ -92,8 +84,7 @@ public final class FlowResource {
             .map(endpoint -> WorkloadViews.of(Party.of(endpoint), keys(labels)))
             .distinct()
             .toList();
-    return new PolicySuggester(
-            network, egress, domains, calls::supports, calls.policies(PolicyQueries::policies))
+    return new PolicySuggester(network, egress, domains, calls.policies(PolicyQueries::policies))
         .suggest(observed, running);
   }
 

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 final class PolicyPacker {
   private final String network;
   private final List<PolicyDirection> directions;
-  private final boolean reject;
   private final List<Policy> policies = new ArrayList<>();
   private final Set<String> names = new HashSet<>();
   private String stem = "";
@@ -25,12 +24,10 @@ final class PolicyPacker {
    * Starts with no policy.
    *
    * @param directions those that each Kubernetes policy isolates, even without a rule
-   * @param reject whether a policy with a domain rule rejects what it denies
    */
-  PolicyPacker(String network, List<PolicyDirection> directions, boolean reject) {
+  PolicyPacker(String network, List<PolicyDirection> directions) {
     this.network = network;
     this.directions = directions;
-    this.reject = reject;
   }
 
   /**
@@ -68,7 +65,7 @@ final class PolicyPacker {
     Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
     rules.put(direction, Stream.concat(policy.rules(direction).stream(), Stream.of(rule)).toList());
     return new Policy(policy.name(), policy.network(), policy.select(), rules, policy.kubernetes())
-        .withReject(policy.reject() || (reject && rule.hasDomains()))
+        .withReject(policy.reject() || rule.hasDomains())
         .withFilterPublished(policy.filterPublished());
   }
 

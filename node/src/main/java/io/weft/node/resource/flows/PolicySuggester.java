@@ -8,7 +8,6 @@ import io.weft.node.api.view.WorkloadFlowsView;
 import io.weft.node.api.view.WorkloadView;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.input.InputText;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,8 +42,6 @@ final class PolicySuggester {
 
   private final Network network;
   private final boolean domains;
-  private final boolean shortEgress;
-  private final boolean filtersPublished;
   private final PolicyIndex existing;
   private final List<IpPrefix> subnets;
   private final List<PolicyDirection> directions;
@@ -68,15 +64,7 @@ final class PolicySuggester {
       List<WorkloadFlowView> published,
       DomainRules domains) {}
 
-  /** The suggestion uses only what a cluster that {@code supports} these capabilities can store. */
-  PolicySuggester(
-      Network network,
-      boolean egress,
-      boolean domains,
-      Predicate<Capability> supports,
-      PolicyIndex existing) {
-    shortEgress = supports.test(Capability.EGRESS_RULES);
-    filtersPublished = supports.test(Capability.PUBLISHED_FILTER);
+  PolicySuggester(Network network, boolean egress, boolean domains, PolicyIndex existing) {
     this.domains = domains;
     this.existing = existing;
     this.network = network;
@@ -84,7 +72,7 @@ final class PolicySuggester {
         Stream.concat(Stream.of(network.subnet()), Stream.ofNullable(network.subnet6())).toList();
     directions =
         egress || domains ? List.of(PolicyDirection.values()) : List.of(PolicyDirection.INGRESS);
-    packer = new PolicyPacker(network.name(), directions, supports.test(Capability.REJECTION));
+    packer = new PolicyPacker(network.name(), directions);
   }
 
   SuggestionView suggest(WorkloadFlowsView observed, List<WorkloadView> running) {
@@ -220,10 +208,6 @@ final class PolicySuggester {
   }
 
   private void allowPing(WorkloadFlowView flow, boolean egress, String what) {
-    if (egress && !shortEgress) {
-      unwritable.add(what + " gets no rule before feature level 4; upgrade every host");
-      return;
-    }
     if (flow.to().endpoint()) {
       subject(flow.to())
           .pings()
@@ -403,15 +387,11 @@ final class PolicySuggester {
       return;
     }
     PublishedClients clients = new PublishedClients(subject.published(), existing);
-    List<Policy.Rule> rules = filtersPublished ? clients.rules(notes::add) : List.of();
+    List<Policy.Rule> rules = clients.rules(notes::add);
     if (rules.isEmpty()) {
       notes.add(
-          "the published ports of %s get no rule, because %s"
-              .formatted(
-                  subject.published().getFirst().to().name(),
-                  filtersPublished
-                      ? "docker-proxy hid every client's address"
-                      : "'filterPublished' needs feature level 6"));
+          "the published ports of %s get no rule, because docker-proxy hid every client's address"
+              .formatted(subject.published().getFirst().to().name()));
       return;
     }
     clients.hidden().forEach(unwritable::add);

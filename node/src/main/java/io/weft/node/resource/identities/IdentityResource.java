@@ -31,7 +31,7 @@ public record IdentityResource(CoreClient calls) {
   @Route(
       value = "POST /v1/identities",
       summary = "Declare a workload identity",
-      description = "Each host that it names must have joined. Needs feature level 6.")
+      description = "Each host that it names must have joined.")
   public IdentityView createIdentity(IdentityRequest request) {
     submit(
         new IdentityCommands.PutIdentity(

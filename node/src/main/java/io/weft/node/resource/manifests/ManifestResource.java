@@ -57,31 +57,13 @@ public final class ManifestResource {
       summary = "Export networks, services, policies, routes, DNS records and identities",
       description = "As one YAML manifest, confirmed by a quorum.")
   public ManifestFile exportManifest() {
-    List<Resource> resources = inventory().exported();
-    int level = calls.registry(RegistryView::featureLevel);
-    return new ManifestFile(
-        "weft.yaml",
-        ManifestWriter.file(resources.stream().map(each -> forLevel(each, level)).toList()));
-  }
-
-  /** Keeps an export readable by every build that the cluster's level allows. */
-  private static Resource forLevel(Resource resource, int level) {
-    return resource instanceof Resource.OfNetwork network
-        ? new Resource.OfNetwork(
-            network.settings(),
-            network
-                .stated()
-                .with(
-                    NetworkSetting.DOCKER_INTERFACES,
-                    network.settings().forLevel(level).dockerInterfaces()))
-        : resource;
+    return new ManifestFile("weft.yaml", ManifestWriter.file(inventory().exported()));
   }
 
   @Route(
       value = "POST /v1/manifests",
       summary = "Apply manifests, or compare them with the cluster",
-      description =
-          "Idempotent. Every change is validated before the first is made. Needs feature level 3.",
+      description = "Idempotent. Every change is validated before the first is made.",
       exactBody = true)
   public ApplyView applyManifests(ApplyRequest request) {
     String owner = Objects.requireNonNullElse(request.owner(), "default");

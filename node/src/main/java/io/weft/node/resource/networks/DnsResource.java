@@ -41,7 +41,7 @@ public record DnsResource(CoreClient calls) {
       summary = "Change custom DNS records or a forwarded zone",
       description =
           "The action is add, set or remove. A removal without values or a type removes them all."
-              + " Returns the name's records after the change. Needs feature level 5, or 6 for types other than A, AAAA, CNAME, SRV, TXT and FORWARD with addresses.")
+              + " Returns the name's records after the change.")
   public DnsRecordsView changeDnsRecords(DnsRequest request) {
     Action action =
         switch (request.action()) {

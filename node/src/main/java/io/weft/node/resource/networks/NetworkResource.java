@@ -18,7 +18,6 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.NetworkUseController;
 import io.weft.overlay.agent.query.PeerQueries;
 import io.weft.overlay.registry.BandwidthOptions;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -114,8 +113,8 @@ public final class NetworkResource {
     if (planned != null) {
       return SubnetChoice.complete(request, planned, routes);
     }
-    if (!calls.supports(Capability.SUBNET_POOL)) {
-      var _ = calls.confirm(); // this host may have to choose
+    if (!calls.registry(RegistryView::created)) {
+      var _ = calls.confirm(); // the choice depends on the existing networks
     }
     return calls.registry(registry -> SubnetChoice.complete(request, registry, routes));
   }
@@ -145,8 +144,7 @@ public final class NetworkResource {
       description =
           "Omitted settings stay. dockerInterfaces (hidden, one, two or auto) applies to each container when it next starts."
               + " kind (overlay or internal) changes only while the network has no endpoints."
-              + " ingressBandwidth and egressBandwidth (such as 10mbit, or unlimited) apply at once."
-              + " These need feature level 5; labelServices needs level 3, and hidden level 6.")
+              + " ingressBandwidth and egressBandwidth (such as 10mbit, or unlimited) apply at once.")
   @SchemaName("NetworkDetails")
   public NetworkView updateNetwork(
       @Param(name = "network", description = "The network name.") String name,
@@ -157,13 +155,13 @@ public final class NetworkResource {
           "nothing to change: set labelServices, dockerInterfaces, ingressBandwidth, egressBandwidth or kind");
     }
     NetworkSettings settings = settings(request);
-    List<NetworkSetting<?>> costly = List.of(NetworkSetting.DOCKER_INTERFACES, NetworkSetting.KIND);
-    if (costly.stream().anyMatch(settings::states)) {
-      // Repeating the current value needs neither the feature level nor an unused network.
+    if (settings.states(NetworkSetting.KIND)) {
+      // Repeating the current kind does not need an unused network.
       var _ = calls.<Long>await(HostInput.Confirm::new);
       Network current = calls.network(name);
-      NetworkSettings changes = current.with(settings).settings().changesFrom(current.settings());
-      settings = settings.without(setting -> costly.contains(setting) && !changes.states(setting));
+      if (settings.valueOf(NetworkSetting.KIND) == current.kind()) {
+        settings = settings.without(NetworkSetting.KIND::equals);
+      }
       if (settings.stated().isEmpty()) {
         return view(current, tunnelMtu(current));
       }

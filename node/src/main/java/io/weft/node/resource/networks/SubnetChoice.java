@@ -4,15 +4,12 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.config.HostNetwork;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.SubnetPool;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Keeps an automatic subnet clear of the host's routes. */
 final class SubnetChoice {
@@ -23,34 +20,14 @@ final class SubnetChoice {
   static CreateNetwork complete(
       CreateNetwork request, RegistryView registry, List<IpPrefix> routes) {
     List<IpPrefix> used = registry.networks().stream().map(Network::subnet).toList();
-    Map<IpPrefix, Long> quarantined = registry.quarantinedSubnets();
     List<IpPrefix> avoided = new ArrayList<>(request.avoid());
     avoided.addAll(SubnetPool.coarsen(routes));
     IpPrefix subnet =
-        new SubnetPool(used, quarantined, avoided)
+        new SubnetPool(used, registry.quarantinedSubnets(), avoided)
             .lowest(HostNetwork.automaticRanges(routes, used), request.hostBlockLength())
             .orElseThrow(() -> new ApiException(ErrorKind.REFUSED, SubnetPool.EXHAUSTED));
-    boolean anyLevelFindsIt =
-        RegistryLimits.AUTOMATIC_SUBNETS.contains(subnet)
-            && subnet.length() == RegistryLimits.AUTOMATIC_SUBNET_LENGTH
-            && quarantined.keySet().stream().noneMatch(subnet::overlaps);
     // The registry's own choice cannot lose a race, and waits for the end of a recovery.
-    if (registry.supports(Capability.SUBNET_POOL) || anyLevelFindsIt || registry.isRecovering()) {
-      SubnetPool.RANGES.stream().filter(range -> !range.contains(subnet)).forEach(avoided::add);
-      return request.avoiding(avoided);
-    }
-    return new CreateNetwork(
-            request.name(),
-            subnet,
-            request.subnet6(),
-            request.vni(),
-            request.mtu(),
-            request.hostBlockLength() != 0
-                ? request.hostBlockLength()
-                : SubnetPool.hostBlock(subnet))
-        .reserving(request.reserved())
-        .withRanges(request.ranges())
-        .withComposeKey(request.composeKey())
-        .withSettings(request.settings());
+    SubnetPool.RANGES.stream().filter(range -> !range.contains(subnet)).forEach(avoided::add);
+    return request.avoiding(avoided);
   }
 }

@@ -120,9 +120,11 @@ public final class PolicyResource {
       description = "Nulls and duplicate keys are refused.",
       exactBody = true)
   public CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
-    Policy given = PolicyViews.policy(request);
+    Policy policy = PolicyViews.policy(request);
     // Reading the admission waits for the control thread, and splits its batch of writes.
-    Policy policy = PolicyAdmission.concerns(given) ? admit(admission(), given) : given;
+    if (PolicyAdmission.concerns(policy)) {
+      admit(admission(), policy);
+    }
     return calls
         .submit(new PolicyCommands.ApplyPolicy(policy))
         .thenApply(done -> PolicyViews.view(policy));
@@ -131,15 +133,15 @@ public final class PolicyResource {
   @Route(
       value = "POST /v1/policy-batches",
       summary = "Create or replace several policies atomically",
-      description =
-          "Takes 16 KiB in the registry's encoding, about 100 policies. Needs feature level 3.",
+      description = "Takes 16 KiB in the registry's encoding, about 100 policies.",
       exactBody = true)
   public CompletableFuture<PolicyBatchView> applyPolicies(PolicyBatchView request) {
     PolicyAdmission admission = admission();
     List<Policy> policies =
         PolicyViews.given(request.policies(), "the key 'policies'").stream()
-            .map(view -> admit(admission, PolicyViews.policy(PolicyViews.given(view, "a policy"))))
+            .map(view -> PolicyViews.policy(PolicyViews.given(view, "a policy")))
             .toList();
+    policies.forEach(policy -> admit(admission, policy));
     int fitting =
         PolicyCommands.ApplyPolicies.batches(policies).stream()
             .mapToInt(List::size)
@@ -199,11 +201,10 @@ public final class PolicyResource {
     return calls.policies(PolicyQueries::policyAdmission);
   }
 
-  private static Policy admit(PolicyAdmission admission, Policy policy) {
+  private static void admit(PolicyAdmission admission, Policy policy) {
     Optional<String> refusal = admission.refusal(policy);
     if (refusal.isPresent()) {
       throw new ApiException(ErrorKind.REFUSED, refusal.get());
     }
-    return admission.storable(policy);
   }
 }

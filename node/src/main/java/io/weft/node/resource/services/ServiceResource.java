@@ -86,7 +86,7 @@ public final class ServiceResource {
   @Route(
       value = "PATCH /v1/services/{service}",
       summary = "Change a load-balanced service",
-      description = "Keeps its addresses and connections. Needs feature level 3.")
+      description = "Keeps its addresses and connections.")
   public CompletableFuture<ServiceView> updateService(
       @Param(name = "service", description = NAME) String name, ServiceUpdate request) {
     var _ = calls.<Long>await(HostInput.Confirm::new);

@@ -5,7 +5,6 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.control.HostLookup;
 import io.weft.overlay.agent.query.ClusterQueries;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
@@ -22,10 +21,8 @@ import java.util.stream.Collectors;
  *
  * @param tested those that get endpoints
  * @param down further hosts to report, so that a sample never hides a host that is down
- * @param required those that must show that they keep the network out of Docker
  */
-record HostSelection(
-    Host self, List<Host> tested, List<Host> down, List<Host> required, int clusterHosts) {
+record HostSelection(Host self, List<Host> tested, List<Host> down, int clusterHosts) {
   static HostSelection of(ClusterQueries core, List<String> names, int sample) {
     RegistryView registry = core.registry();
     Host self =
@@ -38,11 +35,10 @@ record HostSelection(
                         "this host has not received the registry yet; retry shortly"));
     List<Host> active =
         registry.hosts().stream().filter(h -> h.state() == HostState.ACTIVE).toList();
-    List<Host> required = !registry.supports(Capability.TEMPORARY_NETWORKS) ? active : List.of();
     if (!names.isEmpty()) {
       List<Host> named =
           names.stream().map(name -> HostLookup.find(registry, name)).distinct().toList();
-      return new HostSelection(self, named, List.of(), required, active.size());
+      return new HostSelection(self, named, List.of(), active.size());
     }
     Set<NodeId> present =
         core.members().stream().filter(Member::present).map(Member::id).collect(Collectors.toSet());
@@ -55,7 +51,6 @@ record HostSelection(
         self,
         order.stream().limit(sample).toList(),
         order.stream().skip(sample).filter(h -> !present.contains(h.id())).toList(),
-        required,
         active.size());
   }
 }

@@ -1,7 +1,5 @@
 package io.weft.node.resource.verify;
 
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Json;
 import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.rpc.RpcController;
@@ -119,13 +117,8 @@ final class TaskClient {
                   new RpcController.Call(host.id(), TaskServer.TOPIC, Json.bytes(task), reply));
       return Json.answer(Fixture.bounded(response).join(), TaskResult.class);
     } catch (CompletionException | IOException e) {
-      return e.getCause() instanceof ApiException refusal
-              && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE
-          ? TaskResult.failed(
-              host.name() + " runs an older release without 'weft verify'",
-              "upgrade Weft on " + host.name() + "; until then, use 'weft explain'")
-          : TaskResult.retry(
-              "%s is down or unreachable: %s".formatted(host.name(), TaskResult.causeOf(e)));
+      return TaskResult.retry(
+          "%s is down or unreachable: %s".formatted(host.name(), TaskResult.causeOf(e)));
     }
   }
 }

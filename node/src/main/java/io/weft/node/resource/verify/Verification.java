@@ -2,9 +2,7 @@ package io.weft.node.resource.verify;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.view.VerifyCheckView;
-import io.weft.node.api.view.VerifyRequest;
 import io.weft.node.resource.explain.ExplainResource;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,8 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -93,30 +89,14 @@ final class Verification {
     Task hello = new Task(Task.Kind.HELLO, network.name);
     Map<Host, TaskResult> results = new LinkedHashMap<>();
     selection.down().forEach(host -> results.put(host, TaskClient.unreachable(host)));
-    Stream.concat(selection.tested().stream(), selection.required().stream())
-        .distinct()
-        .gather(Gatherers.windowFixed(VerifyRequest.MAX_HOSTS))
-        .map(
-            batch ->
-                TaskClient.each(
-                    batch,
-                    host ->
-                        tasks
-                            .run(Pair.within(host), hello, timeoutMillis, progress::abandoned)
-                            .orHint(TaskClient.unreachableHint(host))))
-        .forEach(results::putAll);
+    results.putAll(
+        TaskClient.each(
+            selection.tested(),
+            host ->
+                tasks
+                    .run(Pair.within(host), hello, timeoutMillis, progress::abandoned)
+                    .orHint(TaskClient.unreachableHint(host))));
     Set<Host> responding = report("agent", results).keySet();
-    if (!responding.containsAll(selection.required())) {
-      report(
-          "network",
-          Map.of(
-              selection.self(),
-              TaskResult.failed(
-                  "not created, because a host with an older release would show it in Docker",
-                  "upgrade and start every host; from feature level %d on, hosts may be down"
-                      .formatted(Capability.TEMPORARY_NETWORKS.level()))));
-      return List.of();
-    }
     return selection.tested().stream().filter(responding::contains).toList();
   }
 

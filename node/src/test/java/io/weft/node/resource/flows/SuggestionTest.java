@@ -83,7 +83,7 @@ class SuggestionTest {
         running.stream().map(p -> WorkloadViews.of(p, List.of())).toList();
     PolicyIndex index = PolicyIndex.EMPTY;
     for (PolicyView view :
-        new PolicySuggester(BLUE, egress, domains, _ -> true, current)
+        new PolicySuggester(BLUE, egress, domains, current)
             .suggest(report(0, current), workloads)
             .policies()) {
       Policy policy = PolicyViews.policy(view).withAudit(audit);
@@ -121,18 +121,14 @@ class SuggestionTest {
   }
 
   @Test
-  void domainSuggestionsRejectFromLevelFive() {
+  void domainSuggestionsReject() {
     domains = true;
     Party job = endpoint(Map.of("app", "job"));
     visit(job, "example.com", "198.18.0.1");
-    for (int level : List.of(4, 5)) {
-      var suggester =
-          new PolicySuggester(
-              BLUE, true, true, needed -> needed.availableAt(level), PolicyIndex.EMPTY);
-      PolicyView sites =
-          suggester.suggest(report(0, PolicyIndex.EMPTY), List.of()).policies().getFirst();
-      assertThat(PolicyViews.policy(sites).reject()).isEqualTo(level == 5);
-    }
+    var suggester = new PolicySuggester(BLUE, true, true, PolicyIndex.EMPTY);
+    PolicyView sites =
+        suggester.suggest(report(0, PolicyIndex.EMPTY), List.of()).policies().getFirst();
+    assertThat(PolicyViews.policy(sites).reject()).isTrue();
   }
 
   @Test
@@ -329,21 +325,17 @@ class SuggestionTest {
   }
 
   @Test
-  void anOlderHostGetsAddressesAndItsReportsMergeWithNames() throws Exception {
+  void aReportHasNamesOnlyOnRequest() throws Exception {
     Party job = endpoint(Map.of("app", "job"));
     visit(job, "a.example", "198.18.0.1");
     history.add(Connection.lookup("blue", job, "b.example"), false, false, NOW);
-    FlowQuery released =
-        Json.answer(
-            "{\"sinceMillis\":0,\"labels\":[],\"thorough\":true,\"outbound\":true}"
-                .getBytes(StandardCharsets.UTF_8),
-            FlowQuery.class);
-    byte[] old = Json.bytes(history.report(released, PolicyIndex.EMPTY, NOW));
-    assertThat(new String(old, StandardCharsets.UTF_8)).doesNotContain("example", "domain");
+    FlowQuery query = new FlowQuery(null, 0, List.of(), true, true, false);
+    byte[] addresses = Json.bytes(history.report(query, PolicyIndex.EMPTY, NOW));
+    assertThat(new String(addresses, StandardCharsets.UTF_8)).doesNotContain("example", "domain");
 
     domains = true;
     MergedFlows merged = new MergedFlows(new FlowQuery(null, 0, List.of(), true, true, true));
-    for (byte[] report : List.of(old, Json.bytes(report(0, PolicyIndex.EMPTY)))) {
+    for (byte[] report : List.of(addresses, Json.bytes(report(0, PolicyIndex.EMPTY)))) {
       merged.add(
           "host",
           new Scope(List.of(), Map.of(), List.of("app=job"), List.of()),
@@ -405,7 +397,7 @@ class SuggestionTest {
     history.add(tcp(job, outside(1), 53), true, false, NOW);
     history.add(new Connection("blue", job, outside(2), 47, null, false), true, false, NOW);
     assertThat(
-            new PolicySuggester(BLUE, true, true, _ -> true, PolicyIndex.EMPTY)
+            new PolicySuggester(BLUE, true, true, PolicyIndex.EMPTY)
                 .suggest(report(0, PolicyIndex.EMPTY), List.of())
                 .gaps())
         .satisfiesExactly(
@@ -425,7 +417,7 @@ class SuggestionTest {
         true,
         false,
         NOW);
-    var suggester = new PolicySuggester(BLUE, true, true, _ -> true, PolicyIndex.EMPTY);
+    var suggester = new PolicySuggester(BLUE, true, true, PolicyIndex.EMPTY);
     assertThat(String.join("\n", suggester.suggest(report(0, PolicyIndex.EMPTY), List.of()).gaps()))
         .contains("not a host name", "link-local", "unknown receivers");
   }

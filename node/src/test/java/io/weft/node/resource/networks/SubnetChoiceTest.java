@@ -10,6 +10,7 @@ import io.weft.overlay.registry.codec.ResultCodec;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.security.identity.NodeId;
 import java.nio.ByteBuffer;
@@ -22,18 +23,12 @@ final class SubnetChoiceTest {
   private long index;
 
   @ParameterizedTest
-  @CsvSource({
-    "3, 10.33.7.0/24, 10.32.0.0/12",
-    "4, 10.33.7.0/24, 10.32.0.0/12",
-    "3, 10.0.0.0/8, 100.96.0.0/12",
-    "4, 10.0.0.0/8, 100.96.0.0/12"
-  })
-  void turnoverAnd500NetworksStayClearOfRoutes(int level, String route, String range)
-      throws Exception {
+  @CsvSource({"10.33.7.0/24, 10.32.0.0/12", "10.0.0.0/8, 100.96.0.0/12"})
+  void turnoverAnd500NetworksStayClearOfRoutes(String route, String range) throws Exception {
     Blob blob = Blob.of(new byte[1]);
     commit(
         new ClusterCommands.CreateGenesis(
-            "c", blob, new NodeId("ab".repeat(32)), "h1", blob, 60_000, level));
+            "c", blob, new NodeId("ab".repeat(32)), "h1", blob, 60_000, FeatureLevel.SUPPORTED));
     IpPrefix routed = IpPrefix.parseSubnet(route);
     for (int i = 0; i < 540; i++) {
       commit(

@@ -16,7 +16,6 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.WeftLabels;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.NetworkPolicies;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.engine.SandboxPaths;
@@ -282,9 +281,7 @@ public final class Sandboxes implements AutoCloseable {
     if (endpoint.stage() == Stage.JOINED || (described == null && !policies.isEmpty())) {
       stage = endpoint.stage(); // without labels any policy might select it
     } else if (isMoved(endpoint)) {
-      if ((filtersInside
-              || control.registry(registry -> !registry.supports(Capability.HOST_POLICY)))
-          && policies.selects(metadata.labels())) {
+      if (filtersInside && policies.selects(metadata.labels())) {
         // Throws if no filter can be installed, and the port stays closed.
         control.shutPort(new LocalPort(record.id(), record.mac()).withNetns(netns));
       }

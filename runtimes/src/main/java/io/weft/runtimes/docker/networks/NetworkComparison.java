@@ -36,11 +36,10 @@ record NetworkComparison(EngineNetwork docker, Network network) {
    * Throws a refusal that names the differences and the command that applies them.
    *
    * @param automatic whether the driver chose a subnet, not the user
-   * @param kindUpdates whether the cluster can change {@code internal} in place
    */
-  void requireMatch(Predicate<IpPrefix> automatic, boolean kindUpdates) {
+  void requireMatch(Predicate<IpPrefix> automatic) {
     List<Difference> found =
-        Stream.of(kind(kindUpdates), subnets(automatic), options()).flatMap(List::stream).toList();
+        Stream.of(kind(), subnets(automatic), options()).flatMap(List::stream).toList();
     if (found.isEmpty()) {
       return;
     }
@@ -65,7 +64,7 @@ record NetworkComparison(EngineNetwork docker, Network network) {
                     : "correct the Compose file and run 'docker compose down'"));
   }
 
-  private List<Difference> kind(boolean updatable) {
+  private List<Difference> kind() {
     if (docker.kind() == NetworkKind.POOL || docker.kind() == network.kind()) {
       return List.of();
     }
@@ -74,7 +73,7 @@ record NetworkComparison(EngineNetwork docker, Network network) {
     }
     boolean internal = docker.kind() == NetworkKind.INTERNAL;
     String flag = internal ? "--internal" : "--internal=false";
-    return List.of(new Difference("internal", internal, !internal, updatable ? flag : ""));
+    return List.of(new Difference("internal", internal, !internal, flag));
   }
 
   private List<Difference> subnets(Predicate<IpPrefix> automatic) {

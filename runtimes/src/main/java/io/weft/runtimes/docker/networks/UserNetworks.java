@@ -5,7 +5,6 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.registry.AddressRanges;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.Network;
@@ -79,23 +78,16 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
     String name = options.network() != null ? options.network() : defaultName(docker);
     Network existing = control.registry(view -> view.network(name)).orElse(null);
     if (existing != null) {
-      new NetworkComparison(docker, existing)
-          .requireMatch(
-              subnets::isOffer, control.registry(view -> view.supports(Capability.KIND_UPDATES)));
+      new NetworkComparison(docker, existing).requireMatch(subnets::isOffer);
       optIn(options, existing);
       return binding(docker, existing, false);
     }
     if (!quorum) {
       throw noQuorum();
     }
-    boolean keepsKey =
-        CreateNetwork.isComposeKey(docker.composeKey())
-            && control.registry(view -> view.supports(Capability.COMPOSE_KEYS));
+    boolean keepsKey = CreateNetwork.isComposeKey(docker.composeKey());
     ComposeOrigin origin = ComposeLabels.originOf(docker);
-    boolean keepsOrigin =
-        keepsKey
-            && origin.isValid()
-            && control.registry(view -> view.supports(Capability.COMPOSE_ORIGINS));
+    boolean keepsOrigin = keepsKey && origin.isValid();
     IpPrefix subnet =
         docker.kind() == NetworkKind.POOL ? ranges.getFirst() : subnets.settle(ranges.getFirst());
     AddressRanges limits = docker.addressRanges();

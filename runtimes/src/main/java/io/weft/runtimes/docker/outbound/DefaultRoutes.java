@@ -12,7 +12,6 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
@@ -77,9 +76,7 @@ public final class DefaultRoutes implements AutoCloseable {
             network ->
                 switch (network.dockerInterfaces()) {
                   case HIDDEN -> true;
-                  case AUTO ->
-                      request.at(BINDINGS).isEmpty()
-                          && control.registry(view -> view.supports(Capability.HIDDEN_ADDRESSES));
+                  case AUTO -> request.at(BINDINGS).isEmpty();
                   case ONE, TWO -> false;
                 })
         .orElse(false);

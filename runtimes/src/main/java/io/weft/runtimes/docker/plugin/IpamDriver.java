@@ -11,7 +11,6 @@ import io.weft.overlay.endpoint.EndpointRequest.Families;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryLimits;
@@ -199,19 +198,9 @@ public final class IpamDriver {
    * Finishes the checks of a new network, once it is known to use Weft's network driver. It then
    * occupies its whole subnet, and not only its {@code --ip-range}.
    */
-  void checkOverlay(IpPrefix subnet, boolean hasAuxiliary) {
+  void checkOverlay(IpPrefix subnet) {
     creating.removeIf(pool -> pool.subnet().equals(subnet));
-    boolean narrowed = isNarrowed(subnet);
-    if (!narrowed && !hasAuxiliary) {
-      return;
-    }
-    if (!control.registry(view -> view.supports(Capability.ADDRESS_RANGES))) {
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          "--ip-range and --aux-address need feature level %d; upgrade every host first, or set addresses aside with the option reserve=CIDR"
-              .formatted(Capability.ADDRESS_RANGES.level()));
-    }
-    if (narrowed && networks.withSubnet(subnet).isEmpty()) {
+    if (isNarrowed(subnet) && networks.withSubnet(subnet).isEmpty()) {
       checkFree(subnet);
     }
   }

@@ -111,8 +111,7 @@ public final class NetworkDriver {
     for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
       for (JsonNode data : family) {
         checkGateway(data);
-        ipam.checkOverlay(
-            Pool.cidr(data.path("Pool").asText()), !data.path("AuxAddresses").isEmpty());
+        ipam.checkOverlay(Pool.cidr(data.path("Pool").asText()));
       }
     }
   }

@@ -56,13 +56,9 @@ public final class LocalControlPlane implements ControlPlane, EndpointHost {
   private long index;
 
   public LocalControlPlane() {
-    this(FeatureLevel.SUPPORTED);
-  }
-
-  public LocalControlPlane(int featureLevel) {
     Blob blob = Blob.of(new byte[1]);
     commit(new ClusterCommands.CreateGenesis("c", blob, self(), "one", blob, 1_000));
-    commit(RaiseFeatureLevel.to(featureLevel, registry));
+    commit(RaiseFeatureLevel.to(FeatureLevel.SUPPORTED, registry));
   }
 
   public void commit(RegistryCommand command) {

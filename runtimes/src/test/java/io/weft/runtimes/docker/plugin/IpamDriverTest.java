@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.endpoint.Owner;
-import io.weft.runtimes.docker.agent.LocalControlPlane;
 import io.weft.runtimes.docker.engine.Pool;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,20 +97,8 @@ class IpamDriverTest {
   @Test
   void anOverlayOccupiesItsWholeSubnetAndNotOnlyItsRange() throws IOException {
     Pool pool = pool("Pool: 10.40.0.0/15, SubPool: 10.41.7.0/29");
-    assertThatThrownBy(() -> rig.ipam.checkOverlay(pool.subnet(), false))
+    assertThatThrownBy(() -> rig.ipam.checkOverlay(pool.subnet()))
         .hasMessageContaining("overlaps Weft network 'blue'");
-  }
-
-  @Test
-  void belowLevel6AnOverlaysRangeNamesTheUpgrade(@TempDir Path directory) throws IOException {
-    try (DriverRig old = new DriverRig(directory, new LocalControlPlane(5))) {
-      old.ipam.requestPool(json("Pool: 10.41.0.0/16, SubPool: 10.41.7.0/24"));
-      assertThatThrownBy(() -> old.ipam.checkOverlay(Pool.cidr("10.41.0.0/16"), false))
-          .hasMessageContaining("feature level 6; upgrade every host");
-      assertThatThrownBy(() -> old.ipam.checkOverlay(Pool.cidr("10.42.0.0/16"), true))
-          .hasMessageContaining("feature level 6; upgrade every host");
-      old.ipam.checkOverlay(Pool.cidr("10.42.0.0/16"), false);
-    }
   }
 
   @Test

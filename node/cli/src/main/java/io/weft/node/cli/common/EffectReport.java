@@ -2,7 +2,6 @@ package io.weft.node.cli.common;
 
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.EffectsRequest;
 import io.weft.node.api.view.EffectsView;
 import io.weft.node.api.view.EffectsView.SelectorMatch;
@@ -20,9 +19,7 @@ public final class EffectReport {
     try {
       print(client.call("POST", "/v1/effects", request, EffectsView.class), note);
     } catch (ApiException e) {
-      if (e.kind() != ErrorKind.NOT_FOUND_OR_FALSE) { // agents before 0.6.0 lack the route
-        note.accept("the change is made, but its matches are unknown: " + e.line());
-      }
+      note.accept("the change is made, but its matches are unknown: " + e.line());
     }
   }
 

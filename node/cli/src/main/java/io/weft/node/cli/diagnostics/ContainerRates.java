@@ -1,8 +1,6 @@
 package io.weft.node.cli.diagnostics;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.ContainerStatsList;
 import io.weft.node.api.view.ContainerStatsView;
 import io.weft.node.table.Table;
@@ -44,7 +42,8 @@ final class ContainerRates {
 
   /** Takes a sample. The containers that lose the most come first. */
   List<Row> sample() {
-    List<ContainerStatsView> containers = fetch();
+    List<ContainerStatsView> containers =
+        client.get("/v1/container-stats", ContainerStatsList.class).containers();
     long now = System.nanoTime();
     double seconds = (now - previousNanos) / 1e9;
     Map<String, ContainerStatsView> current = new HashMap<>();
@@ -64,17 +63,6 @@ final class ContainerRates {
   List<Row> skip() {
     previous = Map.of();
     return List.of();
-  }
-
-  private List<ContainerStatsView> fetch() {
-    try {
-      return client.get("/v1/container-stats", ContainerStatsList.class).containers();
-    } catch (ApiException e) {
-      if (e.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
-        return List.of(); // the agent is older than this command
-      }
-      throw e;
-    }
   }
 
   private static Rates rates(ContainerStatsView before, ContainerStatsView now, double seconds) {

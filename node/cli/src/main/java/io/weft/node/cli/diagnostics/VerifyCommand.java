@@ -1,7 +1,6 @@
 package io.weft.node.cli.diagnostics;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.VerifyCheckView;
 import io.weft.node.api.view.VerifyRequest;
@@ -65,7 +64,9 @@ public final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ApiClient client = socket.client();
-    VerifyView started = start(client);
+    VerifyView started =
+        client.call(
+            "POST", PATH, new VerifyRequest(hosts, sample, timeout.toMillis()), VerifyView.class);
     show(
         "testing %d of %d hosts: %s"
             .formatted(
@@ -76,21 +77,6 @@ public final class VerifyCommand implements Callable<Integer> {
     output.print(
         result, () -> "\n" + (result.ok() ? "ok: " : "FAILED: ") + tally(result.checks()) + "\n");
     return result.ok() ? ExitCodes.DONE : ErrorKind.NOT_FOUND_OR_FALSE.exitCode();
-  }
-
-  private VerifyView start(ApiClient client) {
-    try {
-      return client.call(
-          "POST", PATH, new VerifyRequest(hosts, sample, timeout.toMillis()), VerifyView.class);
-    } catch (ApiException e) {
-      if (e.line().startsWith("unknown API path")) {
-        throw new ApiException(
-            e.kind(),
-            "this host's agent runs an older release without 'weft verify'; upgrade and restart it",
-            e);
-      }
-      throw e;
-    }
   }
 
   private VerifyView follow(ApiClient client, String id) {

@@ -137,11 +137,11 @@ final class KeysRotateCommand implements Callable<Integer> {
   }
 
   /**
-   * Whether a tunnel's key still awaits this rotation. A new SPI may come from an exchange that
-   * began before the command, so it counts only for older agents, whose rotation numbers are all 0.
+   * Whether a tunnel's key still awaits this rotation. A new SPI proves nothing, because it may
+   * come from an exchange that began before the command.
    */
   private static boolean isPending(long rotation, TunnelKeyView old, TunnelKeyView now) {
-    return now.peer().equals(old.peer()) && (now.spi() == old.spi() || now.rotation() < rotation);
+    return now.peer().equals(old.peer()) && now.rotation() < rotation;
   }
 
   private static String peers(List<TunnelKeyView> keys) {

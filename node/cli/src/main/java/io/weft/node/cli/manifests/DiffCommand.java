@@ -25,7 +25,7 @@ public final class DiffCommand extends AgentCall<ApplyView> {
     try {
       return manifests.send(client, true, this::note);
     } catch (ApiException e) {
-      // An older agent's "not found" must not read as a difference.
+      // "Not found" has the exit code of a difference.
       throw e.kind() == ErrorKind.NOT_FOUND_OR_FALSE
           ? new ApiException(ErrorKind.REFUSED, e.line(), e)
           : e;

@@ -10,7 +10,6 @@ import io.weft.node.cli.common.AgentCall;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.common.NumberConverters;
 import io.weft.overlay.registry.BandwidthOptions;
-import io.weft.overlay.registry.Capability;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -133,11 +132,9 @@ public final class NetworkCommand extends CommandGroup {
               dockerInterfaces,
               limits.ingress,
               limits.egress);
-      if (labelServices
-          && (pool || !Capability.LABEL_GROUPS.availableAt(client.status().featureLevel()))) {
+      if (labelServices && pool) {
         throw new ApiException(
-            ErrorKind.REFUSED,
-            "--label-services requires feature level 3 and a network that is not a pool");
+            ErrorKind.REFUSED, "--label-services requires a network that is not a pool");
       }
       NetworkCreation creation =
           flannel == null ? flags : FlannelFile.read(flannel, flags, this::note);

@@ -1,7 +1,6 @@
 package io.weft.node.cli.policies;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.SuggestionView;
 import io.weft.node.cli.common.AgentCall;
@@ -53,10 +52,6 @@ final class PolicySuggestCommand extends AgentCall<SuggestionView> {
                 + egress
                 + (domains ? "&domains=true" : ""),
             SuggestionView.class);
-    if (domains && suggestion.domains() == null) {
-      throw new ApiException(
-          ErrorKind.REFUSED, "the running agent is too old for --domains; run 'weft restart'");
-    }
     suggestion.gaps().forEach(gap -> note("incomplete: " + gap));
     return suggestion;
   }

@@ -7,9 +7,7 @@ import io.weft.node.api.view.PoliciesView;
 import io.weft.node.api.view.PolicyBatchView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.input.PolicyViews;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Policy;
-import io.weft.overlay.registry.policies.PolicyAdmission;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.policies.PolicyRules;
 import io.weft.overlay.registry.state.FeatureLevel;
@@ -19,29 +17,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Applies policies in as few registry commands as the cluster allows. */
+/** Applies policies in as few registry commands as possible. */
 final class PolicyUpload {
   private PolicyUpload() {}
 
   /** Returns the policies as the registry has them, in the order given. */
   static List<PolicyView> apply(ApiClient client, List<PolicyView> views) {
-    if (views.size() == 1 && views.getFirst().egress() == null) {
+    if (views.size() == 1) {
       return send(client, views);
     }
-    int level = client.status().featureLevel();
-    // The agent converts them too, unless it is too old to know 'egress'.
-    PolicyAdmission admission = new PolicyAdmission(level, null);
-    List<Policy> policies =
-        views.stream().map(PolicyViews::policy).map(admission::storable).toList();
-    for (Policy policy : policies) {
-      String gated = FeatureLevel.refusal(new PolicyCommands.ApplyPolicy(policy), level);
-      if (gated != null) {
-        throw new ApiException(
-            ErrorKind.REFUSED,
-            "nothing was applied: policy '%s': %s; upgrade every host"
-                .formatted(policy.name(), gated));
-      }
-    }
+    List<Policy> policies = views.stream().map(PolicyViews::policy).toList();
     // A default-deny in an earlier command would cut what the later ones allow.
     List<Integer> order =
         IntStream.range(0, policies.size())
@@ -49,17 +34,14 @@ final class PolicyUpload {
             .sorted(Comparator.comparing(i -> onlyDenies(policies.get(i))))
             .toList();
     List<Policy> ordered = order.stream().map(policies::get).toList();
-    List<List<Policy>> batches =
-        Capability.MANY_POLICIES.availableAt(level)
-            ? PolicyCommands.ApplyPolicies.batches(ordered)
-            : ordered.stream().map(List::of).toList();
+    List<List<Policy>> batches = PolicyCommands.ApplyPolicies.batches(ordered);
     if (batches.size() > 1) {
       // Stopping halfway would leave the remaining endpoints open.
       List<Policy> existing =
           client.get("/v1/policies?registry=true", PoliciesView.class).policies().stream()
               .map(PolicyViews::policy)
               .toList();
-      Optional<String> refusal = PolicyRules.refusal(existing, batches, level);
+      Optional<String> refusal = PolicyRules.refusal(existing, batches, FeatureLevel.OLDEST);
       if (refusal.isPresent()) {
         throw new ApiException(ErrorKind.REFUSED, "nothing was applied: " + refusal.get());
       }
