@@ -91,7 +91,7 @@ class EndpointDensityTest {
   @Test
   void aHostFillsUpToTheLimit() {
     world.grown(2);
-    world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
+    world.submit(2, NetworkCommands.CreateNetwork.named("blue"));
     world.attached(2, "blue");
     attachAll(0, 1_022);
     assertThat(world.await(attach(1_022)).refusal().message()).contains("limit of 1022 endpoints");

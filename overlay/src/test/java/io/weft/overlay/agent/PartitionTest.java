@@ -129,6 +129,7 @@ class PartitionTest {
     LocalEndpoint three = world.attached(3, "blue");
     List<String> others = sorted(ip(two), ip(three));
     world.until("1 reaches both", () -> world.get(1).reachable().equals(others));
+    world.until("3 reaches both", () -> world.get(3).reachable().size() == 2);
 
     world.network.cut(3);
     world.until("1 shows none of 3", () -> shown(1, 3).isEmpty());

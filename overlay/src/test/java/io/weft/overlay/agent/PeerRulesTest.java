@@ -130,7 +130,7 @@ class PeerRulesTest {
   void nestedMessagesHaveBeenReviewed() {
     assertThat(PathMessage.getDescriptor().getFields())
         .extracting(FieldDescriptor::getName)
-        .containsExactly("request", "response", "offer", "retry_home");
+        .containsExactly("request", "response", "offer");
     assertThat(RelayPacket.PacketType.values())
         .extracting(Enum::name)
         .containsExactly(

@@ -3,9 +3,7 @@ package io.weft.overlay.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
-import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.check.AddressFinding.Kind;
-import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
@@ -23,8 +21,6 @@ import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** What holds after any commands, as long as all hosts keep to them. */
 class AddressCheckPropertyTest {
@@ -63,34 +59,31 @@ class AddressCheckPropertyTest {
       cluster.run(step.command());
       cluster.nowMillis += step.passesMillis();
     }
-    Set<String> used = useEveryBlock(cluster);
+    int used = fillEveryBlock(cluster);
     AddressReport report = cluster.check();
     for (SubnetUse use : report.subnets()) {
       assertThat(use.leased() + use.quarantined() + use.fenced() + use.free())
           .isEqualTo(use.blocks());
     }
-    assertThat(report.subnets().stream().mapToLong(SubnetUse::addresses).sum())
-        .isEqualTo(used.size());
+    assertThat(report.subnets().stream().mapToLong(SubnetUse::addresses).sum()).isEqualTo(used);
     assertThat(report.findings()).extracting(AddressFinding::kind).isSubsetOf(Kind.FULL);
     List<String> full = report.findings().stream().map(AddressFinding::network).toList();
     assertThat(full).isEqualTo(refusedToANewcomer(cluster));
   }
 
-  /** An endpoint in each block that is leased, by its holder, which is there. */
-  private static Set<String> useEveryBlock(Cluster cluster) throws Exception {
-    TreeSet<String> used = new TreeSet<>();
+  /** Uses every leased address, so that no holder can return a range. */
+  private static int fillEveryBlock(Cluster cluster) throws Exception {
     for (int host = 1; host <= HOSTS; host++) {
       cluster.is(host, MemberState.LEFT);
       for (Lease lease : cluster.registry.leases()) {
         if (lease.state() == LeaseState.LEASED && lease.holder().equals(Cluster.host(host))) {
           cluster.is(host, MemberState.ALIVE);
-          Network network = cluster.registry.networkById(lease.networkId()).orElseThrow();
-          List<IpPrefix> only = List.of(lease.block());
-          String ip = LocalAddresses.pick(network.subnet(), only, new TreeSet<>(), null).toString();
-          used.add(ip);
-          cluster.endpointIn(host, network.id(), lease.fence(), ip);
         }
       }
+    }
+    int used = 0;
+    for (Network network : cluster.registry.networks()) {
+      used += cluster.fill(network.name());
     }
     return used;
   }

@@ -210,7 +210,7 @@ class AddressCheckTest {
     assertThat(finding.kind()).isEqualTo(Kind.LEAK);
     assertThat(finding.block()).isEqualTo(IpPrefix.parseSubnet("10.32.0.8/30"));
     assertThat(finding.hosts()).containsExactly(host(1));
-    assertThat(finding.remedy()).contains("host1 will use it when its other block is full");
+    assertThat(finding.remedy()).contains("host1 releases it automatically");
     cluster.endpoint(1, "blue", "10.32.0.9");
     assertThat(found()).as("both are in use").isEmpty();
   }
@@ -223,11 +223,13 @@ class AddressCheckTest {
   }
 
   @Test
-  void aNetworkWithoutAFreeBlockIsFullAndItsHoldersAreNamed() {
+  void aNetworkWithoutAFreeBlockIsFullAndItsHoldersAreNamed() throws Exception {
     fillFirstBlock();
     cluster.leaseFurther("blue", 1);
     assertThat(found()).isEmpty();
     cluster.lease("blue", 3);
+    assertThat(found()).as("holders can return unused ranges").isEmpty();
+    cluster.fill("blue");
     AddressFinding finding = only();
     assertThat(finding.kind()).isEqualTo(Kind.FULL);
     assertThat(finding.block()).isNull();
@@ -240,11 +242,12 @@ class AddressCheckTest {
   }
 
   @Test
-  void aFullNetworkSaysWhenTheNextBlockIsFreeAndIsFullNoMoreFromThenOn() {
+  void aFullNetworkSaysWhenTheNextBlockIsFreeAndIsFullNoMoreFromThenOn() throws Exception {
     cluster.lease("blue", 3);
     cluster.run(new HostCommands.ReleaseHost(host(2)));
     cluster.run(new HostCommands.RegisterHost(host(2), "host2"));
     cluster.lease("blue", 2);
+    cluster.fill("blue");
     cluster.nowMillis += 1_500;
     assertThat(only().wrong()).endsWith("host3 holds 1, 1 in quarantine");
     assertThat(only().remedy()).startsWith("one becomes free in 599 s; ");
@@ -253,11 +256,12 @@ class AddressCheckTest {
   }
 
   @Test
-  void theHoldersOfAFullNetworkAreNamedUpToABound() {
+  void theHoldersOfAFullNetworkAreNamedUpToABound() throws Exception {
     Cluster large = new Cluster(16).network("wide", "10.64.0.0/26");
     for (int i = 1; i <= 16; i++) {
       large.lease("wide", i);
     }
+    large.fill("wide");
     AddressFinding finding = large.check().findings().getFirst();
     assertThat(finding.hosts()).hasSize(16);
     assertThat(finding.wrong())
@@ -266,11 +270,12 @@ class AddressCheckTest {
   }
 
   @Test
-  void theWorstComesFirst() {
+  void theWorstComesFirst() throws Exception {
     cluster.lease("blue", 3).is(3, MemberState.FAILED);
     cluster.leaseFurther("blue", 1).endpoint(1, "blue", "10.32.0.1");
     cluster.endpoint(2, "blue", "10.32.0.1").endpoint(2, "blue", "10.32.0.2");
     cluster.endpointIn(2, "net-gone", 1, "10.32.0.1");
+    cluster.network("red", "10.33.0.0/29").lease("red", 1).lease("red", 2).fill("red");
     assertThat(found()).extracting(AddressFinding::kind).containsExactly(Kind.values());
   }
 }

@@ -3,12 +3,17 @@ package io.weft.overlay.check;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.PeerAddress;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.records.EndpointMac;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.MalformedRegistryException;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.codec.ResultCodec;
@@ -24,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A real registry, beside members and endpoints as a test wants them. */
 final class Cluster {
@@ -113,6 +119,29 @@ final class Cluster {
             new EndpointRecord(
                 id, "e", networkId, 7, addresses, EndpointMac.of(id), new TreeMap<>(), fence));
     return this;
+  }
+
+  /** Gives every address of the network's leased blocks an endpoint, and returns how many. */
+  int fill(String name) throws LocalAddresses.UnavailableException {
+    Network network = registry.network(name).orElseThrow();
+    TreeSet<IpAddress> used = new TreeSet<>();
+    endpoints.values().stream()
+        .flatMap(List::stream)
+        .filter(endpoint -> endpoint.networkId().equals(network.id()))
+        .forEach(endpoint -> endpoint.ips().forEach(ip -> used.add(IpAddress.of(ip))));
+    for (Lease lease : registry.leases()) {
+      if (lease.state() == LeaseState.LEASED && lease.networkId().equals(network.id())) {
+        long free =
+            LocalAddresses.capacity(network.subnet(), lease.block()).longValue()
+                - used.stream().filter(lease.block()::contains).count();
+        for (; free > 0; free--) {
+          IpAddress ip = LocalAddresses.pick(network.subnet(), List.of(lease.block()), used, null);
+          used.add(ip);
+          endpointIn(lease.holder().bytes()[0], network.id(), lease.fence(), ip.toString());
+        }
+      }
+    }
+    return used.size();
   }
 
   static String id(int host, String ip) {
