@@ -40,8 +40,7 @@ public record Inventory(
     List<DeclaredRoute> advertised,
     Collection<DnsRecordSet> dns,
     List<WorkloadIdentity> identities,
-    Map<ResourceId, String> owners,
-    int featureLevel) {
+    Map<ResourceId, String> owners) {
   public static Inventory of(RegistryView registry, Map<NodeId, List<EndpointRecord>> endpoints) {
     List<DeclaredRoute> advertised = new ArrayList<>();
     for (Host host : registry.hosts()) {
@@ -62,8 +61,7 @@ public record Inventory(
         advertised,
         registry.dnsRecords().values(),
         registry.identities().values().stream().map(i -> i.declared(registry)).toList(),
-        registry.owners(),
-        registry.featureLevel());
+        registry.owners());
   }
 
   private static List<DeclaredRoute> advertised(Network network, Host host, GatewayRole role) {

@@ -9,6 +9,7 @@ import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
 import io.weft.overlay.registry.networks.SubnetPool;
+import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param reset the value that restores the default; null if the setting is fixed at creation
  */
 public record KeptSetting(String key, String value, @Nullable String reset) {
-  public static List<KeptSetting> of(
-      Resource.OfNetwork current, Resource.OfNetwork wanted, int featureLevel) {
+  public static List<KeptSetting> of(Resource.OfNetwork current, Resource.OfNetwork wanted) {
     List<KeptSetting> kept = fixed(current.settings(), wanted.settings());
     NetworkKind kind = current.settings().kind();
     NetworkSettings defaults =
         NetworkSettings.of(
-            NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.defaultFor(kind, featureLevel));
+            NetworkSetting.DOCKER_INTERFACES,
+            DockerInterfaces.defaultFor(kind, FeatureLevel.OLDEST));
     for (NetworkSetting<?> setting : defaults.changesFrom(current.stated()).stated()) {
       if (!wanted.stated().states(setting)) {
         kept.add(

@@ -275,7 +275,8 @@ class AddressCheckTest {
     cluster.leaseFurther("blue", 1).endpoint(1, "blue", "10.32.0.1");
     cluster.endpoint(2, "blue", "10.32.0.1").endpoint(2, "blue", "10.32.0.2");
     cluster.endpointIn(2, "net-gone", 1, "10.32.0.1");
-    cluster.network("red", "10.33.0.0/29").lease("red", 1).lease("red", 2).fill("red");
+    cluster.network("red", "10.33.0.0/28").lease("red", 1).lease("red", 2);
+    cluster.leaseFurther("red", 1).leaseFurther("red", 2).fill("red");
     assertThat(found()).extracting(AddressFinding::kind).containsExactly(Kind.values());
   }
 }

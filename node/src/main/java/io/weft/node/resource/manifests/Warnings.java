@@ -90,8 +90,7 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
     for (Resource resource : manifest.resources()) {
       Network current = networks.get(resource.network());
       if (resource instanceof Resource.OfNetwork wanted && current != null) {
-        for (KeptSetting kept :
-            KeptSetting.of(Resource.OfNetwork.of(current), wanted, cluster.featureLevel())) {
+        for (KeptSetting kept : KeptSetting.of(Resource.OfNetwork.of(current), wanted)) {
           warnings.add(
               "%s%s keeps '%s: %s', which the file omits; add that line, or %s"
                   .formatted(

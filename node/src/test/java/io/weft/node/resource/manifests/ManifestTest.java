@@ -381,7 +381,7 @@ final class ManifestTest extends ManifestRig {
   @Test
   void aDomainRuleForPodsIsRefused() {
     Manifest manifest = ManifestResource.read(List.of(new ManifestFile("f", EVERYTHING)));
-    assertThatThrownBy(() -> manifest.admitted(new PolicyAdmission(4, "blue")))
+    assertThatThrownBy(() -> manifest.admitted(new PolicyAdmission("blue")))
         .hasMessageContaining("domain rules do not work on Kubernetes' network 'blue'");
   }
 

@@ -91,20 +91,17 @@ public final class Manifest {
     return resources;
   }
 
-  /** The resources as the cluster would store them. Throws {@link ManifestException}. */
+  /** The resources, if the cluster admits them. Throws {@link ManifestException} otherwise. */
   public List<Resource> admitted(PolicyAdmission admission) {
-    return resources.stream().map(resource -> admit(admission, resource)).toList();
-  }
-
-  private static Resource admit(PolicyAdmission admission, Resource resource) {
-    if (!(resource instanceof Resource.OfPolicy(Policy policy))) {
-      return resource;
+    for (Resource resource : resources) {
+      if (resource instanceof Resource.OfPolicy(Policy policy)) {
+        Optional<String> refusal = admission.refusal(policy);
+        if (refusal.isPresent()) {
+          throw new ManifestException(resource.id(), refusal.get());
+        }
+      }
     }
-    Optional<String> refusal = admission.refusal(policy);
-    if (refusal.isPresent()) {
-      throw new ManifestException(resource.id(), refusal.get());
-    }
-    return new Resource.OfPolicy(admission.storable(policy));
+    return resources;
   }
 
   public boolean declares(ResourceId id) {

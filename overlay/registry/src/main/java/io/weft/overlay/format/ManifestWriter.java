@@ -28,7 +28,7 @@ public final class ManifestWriter {
     for (ResourceId.Kind kind : ResourceId.Kind.values()) {
       List<Resource> section = resources.stream().filter(r -> r.id().kind() == kind).toList();
       if ((kind == ResourceId.Kind.DNS || kind == ResourceId.Kind.IDENTITY) && section.isEmpty()) {
-        continue; // older releases refuse the key
+        continue; // few clusters have any
       }
       String key =
           switch (kind) {

@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 
 /**
  * The features that each {@code FeatureLevel} enables. A released capability never changes its
- * level.
+ * level, and stays while the state machine needs it to replay old logs.
  */
 public enum Capability {
   BASIC(1, "this command"),
@@ -15,14 +15,6 @@ public enum Capability {
   KUBERNETES_POLICIES(2, "a Kubernetes NetworkPolicy"),
   SCTP_PORTS(2, "an SCTP port"),
   BALANCING(2, "a load-balanced service"),
-  HOST_POLICY(2, "enforcing policy on the host"),
-  GATEWAYS(2, "a gateway"),
-  LABEL_SETS(2, "sharing label sets"),
-  RELAYS(2, "relaying"),
-  SPARSE_MESH(2, "a sparse mesh"),
-  RPC(2, "a request between agents"),
-  ESP_FALLBACK(2, "the fallback to ESP in UDP"),
-  DYNAMIC_MTU(2, "following the path MTU"),
   REVOCATION_TRACKING(2, "tracking the keys of revoked hosts"),
   MANIFESTS(3, "applying a manifest"),
   SERVICE_UPDATES(3, "changing a service"),
@@ -33,21 +25,15 @@ public enum Capability {
   MANY_POLICIES(3, "a batch of policies"),
   POLICY_AUDIT(3, "audit mode"),
   TEMPORARY_NETWORKS(3, "a temporary network"),
-  WATCHED_POLICIES(3, "enforcing NetworkPolicy without the registry"),
-  OWNER_CONFIRMATIONS(3, "confirming an address's owner"),
   BLOCK_HOLDS(3, "changing the hold on free blocks after a recovery"),
-  STOPPED_CONDITION(3, "marking the Node of a stopped agent"),
   ROLES(3, "a role, scope or ephemeral host"),
   CA_STANDBY(3, "a standby holder of the CA key"),
 
-  LARGE_LABELS(4, "a long label"),
   IPV6_PROXY(4, "publishing an IPv4 service on an IPv6 address"),
   ADOPTION(4, "--adopt"),
   SUBNET_POOL(4, "an automatic subnet smaller than a /16"),
-  NETWORK_USE(4, "asking hosts whether they use a network"),
   EGRESS_RULES(4, "egress in Weft's policy format"),
   DOMAIN_RULES(4, "a domain rule"),
-  AUTHENTICATED_GOSSIP(4, "authenticating gossip per sender"),
 
   COMPOSE_ORIGINS(5, "a Compose project"),
   DNS_RECORDS(5, "a custom DNS record or forwarded zone"),
@@ -60,7 +46,6 @@ public enum Capability {
   KIND_UPDATES(5, "changing whether a network is internal"),
 
   DNS_TYPES(6, "this DNS record type, or a zone without server addresses"),
-  ADMIN_FORWARDING(6, "forwarding a command to a voter"),
   HOST_LOCAL_NAMES(6, "declaring a host-local name"),
   ADDRESS_RANGES(6, "an IP range or auxiliary address"),
   RESTRICTED_DNS(6, "'restrictDns' in a policy"),

@@ -51,7 +51,7 @@ class FeatureLevelTest {
   void releasedLevelsAreFrozen() {
     assertThat(Stream.of(Capability.values()).collect(groupingBy(Capability::level, counting())))
         .as("capabilities by level; a new one belongs to level %d", FeatureLevel.SUPPORTED)
-        .containsAllEntriesOf(Map.of(1, 1L, 2, 16L, 3, 15L, 4, 8L, 5, 9L, 6, 9L));
+        .containsAllEntriesOf(Map.of(1, 1L, 2, 8L, 3, 12L, 4, 5L, 5, 9L, 6, 8L));
   }
 
   @Test
@@ -84,7 +84,7 @@ class FeatureLevelTest {
     for (RegistryCommand gated :
         List.of(
             toOne,
-            old.withDockerInterfaces(DockerInterfaces.AUTO).forLevel(4),
+            old.withDockerInterfaces(DockerInterfaces.AUTO),
             new UpdateNetwork(
                 "old",
                 NetworkSettings.of(NetworkSetting.KIND, NetworkKind.INTERNAL)
@@ -97,7 +97,7 @@ class FeatureLevelTest {
                     .with(NetworkSetting.LABEL_SERVICES, true)))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 5");
     }
-    commands.done(old.withDockerInterfaces(DockerInterfaces.TWO).forLevel(4));
+    commands.done(old);
 
     commands.done(RaiseFeatureLevel.to(5, commands.state));
     commands.done(CreateNetwork.named("new"));

@@ -12,7 +12,6 @@ import io.weft.overlay.registry.codec.ProtoValues;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.policies.PolicyAdmission;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.policies.PolicyCommands.ApplyPolicy;
 import io.weft.overlay.registry.policies.PolicyCommands.RemovePolicy;
@@ -117,8 +116,7 @@ class PolicyRulesTest {
     commands.done(new ApplyPolicy(DB));
     assertThat(commands.state.policyIndex().in("blue").audited().isEmpty()).isTrue();
     assertThat(
-            PolicyRules.refusal(commands.state.policies(), List.of(List.of(draft)), 3)
-                .orElseThrow())
+            PolicyRules.refusal(commands.state.policies(), List.of(List.of(draft))).orElseThrow())
         .contains("audit mode would lift it");
   }
 
@@ -197,10 +195,7 @@ class PolicyRulesTest {
     var two = new PolicyCommands.ApplyPolicies(List.of(DB, closed("x", "red").policy()));
     commands.done(RaiseFeatureLevel.to(2, commands.state));
     assertThat(commands.refused(two).message()).contains("requires feature level 3");
-    assertThat(PolicyRules.refusal(List.of(), List.of(all.subList(0, 1_025)), 2))
-        .get()
-        .asString()
-        .contains("1024 policies");
+
     commands.done(RaiseFeatureLevel.to(3, commands.state));
     PolicyCommands.ApplyPolicies.batches(all)
         .forEach(batch -> commands.done(new PolicyCommands.ApplyPolicies(batch)));
@@ -218,7 +213,7 @@ class PolicyRulesTest {
         IntStream.range(0, 1_100)
             .mapToObj(i -> new Policy("p" + i, "blue", wide, List.of()))
             .toList();
-    assertThat(PolicyRules.refusal(List.of(), List.of(all), 3)).get().asString().contains("8 MiB");
+    assertThat(PolicyRules.refusal(List.of(), List.of(all))).get().asString().contains("8 MiB");
   }
 
   @Test
@@ -270,21 +265,17 @@ class PolicyRulesTest {
   }
 
   @Test
-  void belowLevel4EgressByLabelAndCidrIsStoredAsANetworkPolicy() {
+  void egressInWeftsFormatNeedsLevel4() {
     Policy policy =
         egress(
             Policy.Rule.of(DB.select(), null, List.of()),
             Policy.Rule.of(null, Commands.block("192.0.2.0/24"), List.of()));
-    PolicyAdmission mixed = new PolicyAdmission(2, null);
+
     commands.done(RaiseFeatureLevel.to(2, commands.state));
     assertThat(commands.refused(new ApplyPolicy(policy)).message()).contains("level 4");
-    commands.done(new ApplyPolicy(mixed.storable(policy)));
-    assertThat(commands.state.policies().getFirst().directions()).isEqualTo(policy.directions());
-    Policy ping = egress(Policy.Rule.parse(List.of(), List.of("icmp")));
-    assertThat(List.of(DB, ping, allowlist(1))).allMatch(p -> mixed.storable(p).equals(p));
 
     commands.done(RaiseFeatureLevel.to(4, commands.state));
-    commands.done(new ApplyPolicy(new PolicyAdmission(4, null).storable(policy)));
+    commands.done(new ApplyPolicy(policy));
     assertThat(commands.state.policies()).containsExactly(policy);
   }
 

@@ -77,7 +77,7 @@ public final class PolicyController implements Controller {
   }
 
   public PolicyAdmission admission() {
-    return new PolicyAdmission(replica.view().featureLevel(), podNetwork);
+    return new PolicyAdmission(podNetwork);
   }
 
   private void findUnsupported() {

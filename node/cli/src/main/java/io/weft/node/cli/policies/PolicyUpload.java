@@ -10,7 +10,6 @@ import io.weft.node.input.PolicyViews;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import io.weft.overlay.registry.policies.PolicyRules;
-import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +40,7 @@ final class PolicyUpload {
           client.get("/v1/policies?registry=true", PoliciesView.class).policies().stream()
               .map(PolicyViews::policy)
               .toList();
-      Optional<String> refusal = PolicyRules.refusal(existing, batches, FeatureLevel.OLDEST);
+      Optional<String> refusal = PolicyRules.refusal(existing, batches);
       if (refusal.isPresent()) {
         throw new ApiException(ErrorKind.REFUSED, "nothing was applied: " + refusal.get());
       }

@@ -183,14 +183,6 @@ public final class NetworkCommands {
           || hostBlockLength == SubnetPool.hostBlock(range);
     }
 
-    /** Omits an explicit {@code TWO} where it is the only behaviour and replicas lack the field. */
-    public CreateNetwork forLevel(int featureLevel) {
-      return dockerInterfaces() == DockerInterfaces.TWO
-              && !Capability.DOCKER_INTERFACES.availableAt(featureLevel)
-          ? withDockerInterfaces(null)
-          : this;
-    }
-
     /** Whether the registry accepts this key. */
     public static boolean isComposeKey(String key) {
       return key.matches("[A-Za-z0-9._-]{0,255}");

@@ -1,18 +1,16 @@
 package io.weft.overlay.registry.policies;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PolicyDirection;
-import io.weft.vxlan.desired.PortRange;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and adapts an operator's policy before it is proposed.
+ * Checks an operator's policy before it is proposed.
  *
  * @param podNetwork the name of Kubernetes' network, which only its nodes know
  */
-public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
+public record PolicyAdmission(@Nullable String podNetwork) {
   /** Why the policy could not work on its network. */
   public Optional<String> refusal(Policy policy) {
     if (policy.network().equals(podNetwork) && policy.restrictDns()) {
@@ -27,33 +25,7 @@ public record PolicyAdmission(int featureLevel, @Nullable String podNetwork) {
         : Optional.empty();
   }
 
-  /**
-   * The form to store. Older hosts enforce egress by label and CIDR, but only as a NetworkPolicy.
-   */
-  public Policy storable(Policy policy) {
-    boolean convert =
-        !Capability.EGRESS_RULES.availableAt(featureLevel)
-            && Capability.KUBERNETES_POLICIES.availableAt(featureLevel)
-            && concerns(policy)
-            && !policy.limitsNames()
-            && !policy.reject()
-            && !policy.filterPublished()
-            && policy
-                .rules()
-                .flatMap(rule -> rule.ports().stream())
-                .noneMatch(port -> port.protocol() == PortRange.Protocol.ICMP);
-    return convert
-        ? new Policy(
-            policy.name(),
-            policy.network(),
-            policy.select(),
-            policy.directions(),
-            true,
-            policy.audit())
-        : policy;
-  }
-
-  /** False if every cluster stores the policy as it is. */
+  /** False if every cluster admits the policy. */
   public static boolean concerns(Policy policy) {
     return policy.directions().containsKey(PolicyDirection.EGRESS);
   }

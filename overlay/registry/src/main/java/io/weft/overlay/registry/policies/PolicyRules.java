@@ -14,6 +14,7 @@ import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.StoredPolicy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import java.util.ArrayList;
@@ -56,8 +57,7 @@ public final class PolicyRules {
   }
 
   /** Why a registry that has {@code existing} would refuse one of these batches, in this order. */
-  public static Optional<String> refusal(
-      List<Policy> existing, List<List<Policy>> batches, int featureLevel) {
+  public static Optional<String> refusal(List<Policy> existing, List<List<Policy>> batches) {
     PolicyIndex next = PolicyIndex.EMPTY;
     for (Policy policy : existing) {
       next = put(next, policy, EncodedPolicy.of(policy));
@@ -70,7 +70,7 @@ public final class PolicyRules {
         }
         next = put(next, policy, EncodedPolicy.of(policy));
       }
-      Refused full = checkTotals(next, batch, featureLevel);
+      Refused full = checkTotals(next, batch, FeatureLevel.OLDEST);
       if (full != null) {
         return Optional.of(full.message());
       }

@@ -1,11 +1,7 @@
 package io.weft.overlay.registry.state;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.proto.Snapshot;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,22 +45,6 @@ public final class FeatureLevel {
   /** Reads a level from a protobuf field, where absent means {@link #BASE}. */
   public static int decode(int field) {
     return Math.clamp(Integer.toUnsignedLong(field), BASE, Integer.MAX_VALUE);
-  }
-
-  /** The level of a snapshot, without decoding the rest; {@link #BASE} if it is corrupt. */
-  public static int ofSnapshot(byte[] snapshot) {
-    CodedInputStream in = CodedInputStream.newInstance(snapshot);
-    try {
-      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        if (WireFormat.getTagFieldNumber(tag) == Snapshot.FEATURE_LEVEL_FIELD_NUMBER) {
-          return decode(in.readUInt32());
-        }
-        in.skipField(tag);
-      }
-      return BASE;
-    } catch (IOException e) {
-      return BASE;
-    }
   }
 
   public static int supported(int level) throws MalformedRegistryException {
