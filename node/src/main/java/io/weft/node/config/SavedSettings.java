@@ -19,8 +19,7 @@ import java.util.regex.Pattern;
 /** The {@code --set} values of {@code init} and {@code join}, kept in the data directory. */
 public final class SavedSettings {
 
-  private static final Pattern HOLD =
-      Pattern.compile("(?m)^maxFeatureLevel: ['\"]?([0-9]{1,9})['\"]?$");
+  private static final Pattern HOLD = Pattern.compile("(?m)^maxFeatureLevel: \"([0-9]{1,9})\"$");
 
   private SavedSettings() {}
 

@@ -7,6 +7,8 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.bootstrap.HostBootstrap;
 import io.weft.node.datadir.HostFiles;
+import io.weft.security.identity.NodeIdentity;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the configuration comes to on this host. */
 final class SettingsTest {
@@ -62,5 +66,20 @@ final class SettingsTest {
     assertThat(Settings.load(file, new TreeMap<>()).advertise()).isEmpty();
     new HostFiles(data).purge();
     assertThat(data).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 6", "5, 6", "6, 6"})
+  void aSavedHoldBelowTheOldestLevelBecomesAHoldAtIt(String saved, int held, @TempDir Path data)
+      throws IOException {
+    HostFiles files = new HostFiles(data);
+    Files.createFile(
+        Files.createDirectories(files.identity()).resolve(NodeIdentity.CERTIFICATE_FILE));
+    SavedSettings.write(files, new TreeMap<>(Map.of("maxFeatureLevel", saved)));
+
+    var flags = new TreeMap<>(Map.of("dataDir", data.toString()));
+    assertThat(Settings.load(null, flags).registry().maxFeatureLevel()).isEqualTo(held);
+    flags.put("maxFeatureLevel", "5");
+    assertThatThrownBy(() -> Settings.load(null, flags)).hasMessageContaining("from 6 to 7");
   }
 }

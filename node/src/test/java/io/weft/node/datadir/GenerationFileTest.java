@@ -38,7 +38,7 @@ class GenerationFileTest {
       assertThat(next).isGreaterThanOrEqualTo(Generations.afterRun(last));
       last = next;
     }
-    assertThat(full).hasContent("1000");
+    assertThat(full).content().startsWith("1000\nDo not edit.");
     assertThat(new GenerationFile(full).next(9_000_000, pending))
         .as("without a spare, the clock decides")
         .isEqualTo(9_000_000);

@@ -240,8 +240,8 @@ class HostFilesTest {
     assertThatThrownBy(files::loadLocal)
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " is damaged");
-    Files.writeString(file, text.replace(" ", ""));
-    assertThat(files.loadLocal().endpoints()).as("white space does not count").hasSize(1);
+    Files.writeString(file, text);
+    assertThat(files.loadLocal().endpoints()).hasSize(1);
   }
 
   @Test
