@@ -7,10 +7,9 @@ import org.junit.jupiter.api.Test;
 
 final class SwarmWorkersTest {
   @Test
-  void workersAreGeneratedOnlyWhereTheyCanJoin() {
+  void workersAreGeneratedAlsoUnderAHeldLevel() {
     assertThat(LongStream.rangeClosed(1, 400).mapToObj(Scenarios::random))
         .filteredOn(scenario -> !scenario.hosts().stream().allMatch(ScenarioHost::isAdmin))
-        .isNotEmpty()
-        .noneMatch(scenario -> scenario.config().containsKey("maxFeatureLevel"));
+        .anyMatch(scenario -> scenario.config().containsKey("maxFeatureLevel"));
   }
 }

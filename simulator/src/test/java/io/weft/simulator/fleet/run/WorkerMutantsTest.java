@@ -48,7 +48,7 @@ final class WorkerMutantsTest {
         arguments(
             "false move",
             new Mutant.CallAnswers(
-                AGENT + "relay.GossipAuthenticator", "open", "authenticatesGossip", false)),
+                AGENT + "relay.GossipAuthenticator", "open", "hasWorkers", false)),
         arguments("forged event", BELIEVES_WORKERS),
         arguments("a worker's record", new Mutant.Answers(NetworkScope.class.getName(), "owns", 1)),
         arguments("a worker's frame", new Mutant.Answers(FrameScope.class.getName(), "admits", 1)));
