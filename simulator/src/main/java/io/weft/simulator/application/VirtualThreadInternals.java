@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The private parts of the JDK's virtual threads, which have no public API for a custom scheduler.
- * The constructor throws on a JDK that lacks any of them.
+ * The constructor throws on a JDK that lacks any of them, or refuses to replace a scheduler.
  */
 final class VirtualThreadInternals {
   final Class<?> type = Class.forName("java.lang.VirtualThread");
   final Class<?> executorType = Class.forName("java.util.concurrent.ThreadPerTaskExecutor");
   final Field scheduler;
+  private final Object unsafe;
+  private final Method putReference;
+  private final Object schedulerOffset;
   private final Field factory;
   private final Field defaultScheduler;
   private final Field continuation;
@@ -64,6 +67,8 @@ final class VirtualThreadInternals {
             Map.of(
                 "java.lang",
                 self,
+                "jdk.internal.misc",
+                self,
                 "jdk.internal.vm",
                 self,
                 "java.util.concurrent",
@@ -73,6 +78,12 @@ final class VirtualThreadInternals {
             Set.of(),
             Map.of());
     scheduler = field("scheduler");
+    // The field is final. From JDK 26, reflection may not write it without a JVM flag (JEP 500).
+    Class<?> unsafeType = Class.forName("jdk.internal.misc.Unsafe");
+    unsafe = unsafeType.getMethod("getUnsafe").invoke(null);
+    putReference = unsafeType.getMethod("putReference", Object.class, long.class, Object.class);
+    schedulerOffset =
+        unsafeType.getMethod("objectFieldOffset", Field.class).invoke(unsafe, scheduler);
     factory = open(executorType.getDeclaredField("factory"));
     defaultScheduler = field("DEFAULT_SCHEDULER");
     continuation = field("runContinuation");
@@ -93,6 +104,7 @@ final class VirtualThreadInternals {
     blockerObject = open(blocker.getType().getDeclaredMethod("obj"));
     ownedMonitorsAt = vm("ThreadSnapshot", "ownedMonitorsAt", int.class);
     snapshotFrames = vm("ThreadSnapshot", "stackTrace");
+    setScheduler(Thread.ofVirtual().unstarted(() -> {}), Runnable::run);
   }
 
   private Field field(String name) throws NoSuchFieldException {
@@ -120,11 +132,8 @@ final class VirtualThreadInternals {
 
   /** Sets the scheduler of an unstarted thread; null for the JDK's own. */
   void setScheduler(Thread thread, @Nullable Executor executor) {
-    try {
-      scheduler.set(thread, executor == null ? defaultScheduler.get(null) : executor);
-    } catch (IllegalAccessException e) {
-      throw new LinkageError("cannot set a virtual thread's scheduler", e);
-    }
+    Object value = executor == null ? read(defaultScheduler, null) : executor;
+    call(putReference, unsafe, type.cast(thread), schedulerOffset, scheduler.getType().cast(value));
   }
 
   /** Runs a runnable thread on the caller's platform thread until it blocks or ends. */
@@ -178,7 +187,7 @@ final class VirtualThreadInternals {
     return new Monitors(held, onMonitor ? call(blockerObject, cause) : null);
   }
 
-  private static Object read(Field field, Object owner) {
+  private static Object read(Field field, @Nullable Object owner) {
     try {
       return field.get(owner);
     } catch (IllegalAccessException e) {
