@@ -4,6 +4,8 @@
 test_log=$home/target/weft-test.log
 # What --skipped runs: the tests, then the tags to exclude.
 to_rerun=$home/target/weft-test.skipped
+# The tests that used a program, which CI runs again on a machine with fewer.
+program_tests=$home/target/weft-test.programs
 
 test_usage() {
   cat <<EOF
@@ -19,7 +21,12 @@ EOF
 }
 
 # SkipListener's lines: count, class, reason and method.
-skips() { cat "$home"/*/target/skipped-tests.txt "$home"/*/*/target/skipped-tests.txt 2>/dev/null; }
+records() { cat "$home"/*/target/"$1" "$home"/*/*/target/"$1" 2>/dev/null; }
+
+skips() { records skipped-tests.txt; }
+
+# Turns such lines into a value for -Dtest.
+select_tests() { awk -F '\t' '{ print $2 ($4 == "" ? "" : "#" $4) }' | sort -u | paste -s -d , -; }
 
 # A shell loop, because mawk buffers its input.
 show_progress() {
@@ -145,7 +152,7 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
   esac
   { mkdir -p "$home/target" && touch "$home/target/tests-started"; } 2>/dev/null ||
     fail 5 "cannot write to $home/target: run the tests as the owner of this checkout"
-  rm -f "$home"/*/target/skipped-tests.txt "$home"/*/*/target/skipped-tests.txt "$test_log.status"
+  rm -f "$home"/*/target/*-tests.txt "$home"/*/*/target/*-tests.txt "$test_log.status"
 
   echo "weft: building and testing (log: target/weft-test.log)..."
   {
@@ -159,9 +166,10 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
     case " $*" in *" -Dmaven.test.failure.ignore=true"*) ;; *) code=1 ;; esac
   fi
   if [ "$code" -eq 0 ] || [ "$rerun" = no ]; then
-    selection=$(skips | awk -F '\t' '{ print $2 ($4 == "" ? "" : "#" $4) }' | sort -u | paste -s -d , -)
+    selection=$(skips | select_tests)
     echo "${selection:+$selection $excluded}" >"$to_rerun"
   fi
+  [ "$rerun" = yes ] || records program-tests.txt | select_tests >"$program_tests"
 
   show_skipped
   show_install_command

@@ -51,8 +51,13 @@ public record Prerequisite(String word) {
     return skip;
   }
 
-  /** The full path of a program on the PATH. {@code ./weft test} parses the reason. */
+  /** The full path of a program on the PATH. */
   public String program(String name) {
-    return Programs.find(name).orElseThrow(() -> missing("needs the program " + name)).toString();
+    return Programs.find(name).orElseThrow(() -> missingProgram(name)).toString();
+  }
+
+  /** {@code ./weft test} parses the reason. */
+  MissingException missingProgram(String name) {
+    return missing("needs the program " + name);
   }
 }

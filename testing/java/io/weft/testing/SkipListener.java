@@ -18,6 +18,9 @@ import org.junit.platform.launcher.TestPlan;
 /**
  * Records skipped tests for {@code ./weft test}, including whole classes, which Surefire's reports
  * omit. Each line has the count, the class, the reason and the method, separated by tabs.
+ *
+ * <p>{@code program-tests.txt} lists, in the same form, the tests that another machine may skip
+ * because they use programs.
  */
 public final class SkipListener implements TestExecutionListener {
   private static final Path FILE = Path.of("target", "skipped-tests.txt");
@@ -42,17 +45,20 @@ public final class SkipListener implements TestExecutionListener {
 
   @Override
   public void executionSkipped(TestIdentifier test, String reason) {
-    write(test, reason);
+    write(file, test, reason);
   }
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
-      write(test, result.getThrowable().map(Throwable::getMessage).orElse("no reason given"));
+      write(file, test, result.getThrowable().map(Throwable::getMessage).orElse("no reason given"));
+    }
+    if (MissingPrograms.endTest()) {
+      write(file.resolveSibling("program-tests.txt"), test, "uses programs");
     }
   }
 
-  private void write(TestIdentifier test, String reason) {
+  private void write(Path file, TestIdentifier test, String reason) {
     String line =
         String.join(
             "\t",

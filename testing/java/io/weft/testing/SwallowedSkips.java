@@ -14,14 +14,9 @@ public final class SwallowedSkips
     implements BeforeEachCallback, TestExecutionExceptionHandler, AfterTestExecutionCallback {
   static final AtomicReference<RuntimeException> LAST = new AtomicReference<>();
 
-  /** For a test that provokes a skip on purpose. */
-  public static void forget() {
-    LAST.set(null);
-  }
-
   @Override
   public void beforeEach(ExtensionContext context) {
-    forget();
+    LAST.set(null);
   }
 
   @Override

@@ -27,7 +27,7 @@ class LauncherNamespaceTest {
   @TempDir Path dir;
 
   private static boolean isolates(String options) throws IOException, InterruptedException {
-    int code = Programs.command("sh", "-euc", CHOICE + options).start().waitFor();
+    int code = Programs.command("/bin/sh", "-euc", CHOICE + options).start().waitFor();
     assertThat(code).isIn(0, 7);
     return code == 7;
   }

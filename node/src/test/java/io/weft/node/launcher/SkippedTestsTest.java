@@ -76,6 +76,7 @@ final class SkippedTestsTest {
     String maven =
         """
         printf '1\\ta.ATest\\tno root\\tfirst\\n3\\ta.BTest\\tneeds the program absent\\t\\n' >gossip/target/skipped-tests.txt
+        printf '1\\ta.CTest\\tuses programs\\tthird\\n' >gossip/target/program-tests.txt
         echo 'noise'
         echo '[INFO] Building Weft gossip 1.0    [2/14]'
         echo '[INFO] Tests run: 200, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in a.CTest'
@@ -94,6 +95,7 @@ final class SkippedTestsTest {
     weftTest(1, "exit 1", "--skipped");
     assertThat(weftTest(0, "echo \"$@\"\n" + maven, "--skipped", "--verbose"))
         .contains(" -Dtest=a.ATest#first,a.BTest -DexcludedGroups=ci,slow");
+    assertThat(folder.resolve("target/weft-test.programs")).hasContent("a.CTest#third");
   }
 
   @Test
@@ -124,7 +126,9 @@ final class SkippedTestsTest {
     Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
 
     ProcessBuilder builder =
-        Programs.command("sh", "weft", "test").directory(folder.toFile()).redirectErrorStream(true);
+        Programs.command("/bin/sh", "weft", "test")
+            .directory(folder.toFile())
+            .redirectErrorStream(true);
     builder.command().addAll(List.of(arguments));
     builder.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
     builder.environment().merge("PATH", folder.toString(), (path, first) -> first + ":" + path);
