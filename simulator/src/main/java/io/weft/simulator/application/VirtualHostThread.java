@@ -1,6 +1,7 @@
 package io.weft.simulator.application;
 
 import io.weft.simulator.fleet.run.Stopwatch;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,6 +26,7 @@ final class VirtualHostThread implements Executor {
   private final Thread thread;
   private final long number;
   private final AtomicBoolean signalled = new AtomicBoolean();
+  private final CountDownLatch ended = new CountDownLatch(1);
 
   /** Time that passed for this thread while the simulation stood still. */
   private long skewNanos;
@@ -88,6 +90,29 @@ final class VirtualHostThread implements Executor {
   void resume() {
     monitors = null;
     jdk.run(thread);
+    if (!thread.isAlive()) {
+      ended.countDown();
+    }
+  }
+
+  /**
+   * Replaces {@code Thread.join} for this thread, unless it returns false. From JDK 26 that waits
+   * on a monitor, which the script and plain tasks cannot do while they run the hosts' threads.
+   */
+  boolean join(long millis) {
+    if (millis < 0 || !thread.isAlive()) {
+      return false;
+    }
+    try {
+      if (millis == 0) {
+        ended.await();
+      } else {
+        var _ = ended.await(millis, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      VirtualJdk.throwUnchecked(e); // Thread.join declares it
+    }
+    return true;
   }
 
   /** Whether the thread will never run again. */
@@ -163,7 +188,7 @@ final class VirtualHostThread implements Executor {
       return false;
     }
     checkUnwinding();
-    // Thread.join waits on the Thread object if that is a platform thread.
+    // Thread.join waits on the Thread object if that is not a host's thread.
     if (monitor instanceof Thread || VirtualJdk.calledByInfrastructure()) {
       inRealTime(() -> monitor.wait(millis));
       return true;

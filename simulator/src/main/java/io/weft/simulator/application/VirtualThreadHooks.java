@@ -84,6 +84,8 @@ final class VirtualThreadHooks implements ClassFileTransformer {
                       new JdkHooks.Site("pinned", "parkOnCarrierThread\\(.*", scheduler),
                       new JdkHooks.Site("signal", "compareAndSetOnWaitingList\\(.*", scheduler),
                       new JdkHooks.Site("unblock", "unblock\\(.*", scheduler)),
+                  Thread.class,
+                  List.of(new JdkHooks.Site("join", "join\\(J\\)V", List.of())),
                   Object.class,
                   List.of(new JdkHooks.Site("wait", "wait\\(J\\)V", List.of())),
                   Executors.class,
@@ -114,6 +116,10 @@ final class VirtualThreadHooks implements ClassFileTransformer {
     switch (tag) {
       case "wait" -> {
         return current != null && current.waitOn(values[0], (long) values[1]);
+      }
+      case "join" -> {
+        VirtualHostThread awaited = of((Thread) values[0]);
+        return awaited != null && awaited.join((long) values[1]);
       }
       case "failed" -> {
         if (current != null && values[1] instanceof Error error) {
