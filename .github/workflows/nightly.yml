@@ -9,7 +9,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [tests, api, users, coverage, seeds, docker, parity, egress, kamal, systemd, stock, pods, builds, bench, planted, matrix, churn, soak]
+        step: [tests, users, jdk, coverage, seeds, docker, parity, egress, kamal, systemd, stock, pods, builds, bench, planted, matrix, churn, soak]
     uses: ./.github/workflows/debian.yml
     with:
       # A hosted job ends after six hours.
