@@ -309,6 +309,7 @@ class ModuleRulesTest {
         "node.api",
         "lab",
         "linux.netns",
+        "linux.process",
         "linux.ffi",
         "linux.netlink");
     noClasses()

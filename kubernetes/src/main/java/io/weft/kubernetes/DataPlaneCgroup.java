@@ -1,7 +1,7 @@
 package io.weft.kubernetes;
 
+import io.weft.linux.process.ProcessArguments;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +18,7 @@ record DataPlaneCgroup(Path mount, Path proc) {
   private static final String NAME = "weft-data-plane";
   private static final String PROCESSES = "cgroup.procs";
   private static final Pattern COMMAND =
-      Pattern.compile("[^\0]*(\0-Dweft\\.encryptor=|/weft-[a-z-]+/sleep\0)");
+      Pattern.compile("[^\0]*(\0-Dweft\\.encryptor=|/weft-[a-z-]+/sleep(\0|$))");
   private static final Pattern POD_CGROUP =
       Pattern.compile("\\d+:(?:name=)?([^:]*):/((.*?)[^/]*kubepods.*)");
 
@@ -55,9 +55,7 @@ record DataPlaneCgroup(Path mount, Path proc) {
 
   private boolean isHelper(String pid) {
     try {
-      return COMMAND
-          .matcher(Files.readString(proc.resolve(pid + "/cmdline"), StandardCharsets.ISO_8859_1))
-          .lookingAt();
+      return COMMAND.matcher(String.join("\0", ProcessArguments.of(proc.resolve(pid)))).lookingAt();
     } catch (IOException _) {
       return false; // it has exited
     }

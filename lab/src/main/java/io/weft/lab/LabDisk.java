@@ -3,15 +3,17 @@ package io.weft.lab;
 import io.weft.linux.ffi.Descriptors;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
+import io.weft.linux.process.Subprocess;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * A loop-mounted ext4 on one agent's data directory. It can stall or lose unsynced writes without
@@ -122,9 +124,9 @@ record LabDisk(Path directory) {
   private static void run(String... command) {
     String said;
     try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.onExit().join().exitValue() == 0) {
+      Subprocess result = Subprocess.run(List.of(command), Duration.ofMinutes(2));
+      said = result.output();
+      if (result.exitCode() == 0) {
         return;
       }
     } catch (IOException e) {

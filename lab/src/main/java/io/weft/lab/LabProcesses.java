@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -41,7 +42,7 @@ final class LabProcesses {
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.redirectErrorStream(true);
-    Process process = startIn(namespace, builder);
+    Process process = callIn(namespace, builder::start);
     return ProcessRef.of(process.pid())
         .orElseThrow(
             () ->
@@ -50,10 +51,10 @@ final class LabProcesses {
                     "the process " + command.getFirst() + " exited immediately"));
   }
 
-  /** Starts a child, which inherits the forking thread's namespace. */
-  static Process startIn(NetworkNamespace namespace, ProcessBuilder builder) throws IOException {
+  /** Runs a task in a namespace, which the processes that it starts inherit. */
+  static <T> T callIn(NetworkNamespace namespace, Callable<T> task) throws IOException {
     try {
-      return namespace.call(builder::start);
+      return namespace.call(task);
     } catch (java.util.concurrent.CompletionException e) {
       if (e.getCause() instanceof IOException io) {
         throw io;

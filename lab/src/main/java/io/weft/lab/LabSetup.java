@@ -2,6 +2,7 @@ package io.weft.lab;
 
 import io.weft.gossip.PeerAddress;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.process.Subprocess;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -9,8 +10,10 @@ import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.TokenRequest;
 import io.weft.node.lifecycle.AgentProgram;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -77,18 +80,14 @@ record LabSetup(LabDirectory folder, AgentProgram program) {
     builder.environment().put(LabProcesses.VARIABLE, folder.path().toString());
     builder.redirectErrorStream(true).redirectOutput(output.toFile());
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(host.namespace().netns()))) {
-      Process process = LabProcesses.startIn(namespace, builder);
-      if (!process.waitFor(LabAgents.START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        throw failed(
-            host, "did not finish within " + LabAgents.START_TIMEOUT_SECONDS + " s", output);
+      Duration timeout = Duration.ofSeconds(LabAgents.START_TIMEOUT_SECONDS);
+      int code = LabProcesses.callIn(namespace, () -> Subprocess.run(builder, timeout)).exitCode();
+      if (code != 0) {
+        throw failed(host, "exited with code " + code, output);
       }
-      if (process.exitValue() != 0) {
-        throw failed(host, "exited with code " + process.exitValue(), output);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ApiException(ErrorKind.REFUSED, "interrupted", e);
+    } catch (InterruptedIOException _) {
+      // The exception quotes the command line, which may have a join token.
+      throw failed(host, "did not finish within " + LabAgents.START_TIMEOUT_SECONDS + " s", output);
     }
   }
 

@@ -58,6 +58,7 @@ class ModuleRulesTest {
               "io.weft.vxlan.manager..",
               "io.weft.linux.netlink..",
               "io.weft.linux.netns..",
+              "io.weft.linux.process..",
               "io.weft.vxlan.reconcile..",
               "io.weft.vxlan.roaming..",
               "io.weft.vxlan.user..",

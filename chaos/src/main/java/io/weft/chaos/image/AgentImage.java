@@ -3,10 +3,12 @@ package io.weft.chaos.image;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import io.weft.linux.process.Subprocess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,6 +16,9 @@ import java.util.List;
 public final class AgentImage {
   private static final String IMAGE_VARIABLE = "WEFT_CHAOS_IMAGE";
   private static final String BASE_VARIABLE = "WEFT_CHAOS_BASE";
+
+  /** Enough to build or pull an image over a slow link. */
+  private static final Duration TIMEOUT = Duration.ofHours(1);
 
   private final DockerClient docker;
   private final Path scratch;
@@ -100,9 +105,9 @@ public final class AgentImage {
 
   private static List<String> run(List<String> command, String failure) {
     try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      List<String> lines = process.inputReader().readAllLines();
-      if (process.onExit().join().exitValue() != 0) {
+      Subprocess result = Subprocess.run(command, TIMEOUT);
+      List<String> lines = result.output().lines().toList();
+      if (result.exitCode() != 0) {
         throw new ImageException(failure + (lines.isEmpty() ? "" : ": " + lines.getLast()));
       }
       return lines;

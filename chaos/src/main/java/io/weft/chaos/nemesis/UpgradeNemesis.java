@@ -3,6 +3,7 @@ package io.weft.chaos.nemesis;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.ClusterSpec;
 import io.weft.chaos.cluster.LiveCluster;
+import io.weft.linux.process.ProcessArguments;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.io.IOException;
@@ -73,8 +74,8 @@ record UpgradeNemesis(String launcher) implements Nemesis {
   /** Identifies a host's build by its class path, since two builds may have the same version. */
   private static boolean runsThisBuild(LiveCluster cluster, String host) {
     try {
-      return Files.readString(cluster.process(host).resolve("cmdline"))
-          .contains("\0" + System.getProperty("java.class.path") + "\0");
+      return ProcessArguments.of(cluster.process(host))
+          .contains(System.getProperty("java.class.path"));
     } catch (IOException e) {
       throw new ApiException(ErrorKind.REFUSED, "the agent of " + host + " is not running", e);
     }

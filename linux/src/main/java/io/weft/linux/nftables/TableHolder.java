@@ -3,8 +3,8 @@ package io.weft.linux.nftables;
 import io.weft.linux.ffi.Children;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.process.ProcessArguments;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -191,9 +191,7 @@ public final class TableHolder {
     try {
       return Files.isSameFile(process.resolve("ns/net"), self.resolve("ns/net"))
           && Files.getOwner(process).equals(Files.getOwner(self))
-          && Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1)
-              .split("\0", -1)[0]
-              .endsWith(NAME);
+          && ProcessArguments.of(process).getFirst().endsWith(NAME);
     } catch (IOException _) {
       return false; // it has exited, or is another user's
     }

@@ -1,36 +1,27 @@
 package io.weft.node.doctor;
 
+import io.weft.linux.process.Subprocess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Warns of a Docker Compose that uses an existing network without comparing it with its file. */
 final class ComposeCheck {
   private static final Pattern VERSION = Pattern.compile("v?((\\d{1,4})\\.(\\d{1,4})[\\w.+~-]*)");
-  private static final int TIMEOUT_SECONDS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private ComposeCheck() {}
 
   /** Empty if Compose is recent, absent, or of an unknown version. */
   static Optional<Check> examine() {
+    var compose = new ProcessBuilder("docker", "compose", "version", "--short");
     try {
-      Process compose =
-          new ProcessBuilder("docker", "compose", "version", "--short")
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      if (!compose.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        compose.destroyForcibly();
-        return Optional.empty();
-      }
-      return of(new String(compose.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+      return of(Subprocess.run(compose.redirectError(Redirect.DISCARD), TIMEOUT).output());
     } catch (IOException _) {
-      return Optional.empty(); // no Docker
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
+      return Optional.empty(); // no Docker, or one that hangs
     }
   }
 

@@ -1,5 +1,6 @@
 package io.weft.node.lifecycle;
 
+import io.weft.linux.process.ProcessArguments;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -15,7 +16,6 @@ import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.machine.RegistryState;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -77,7 +77,7 @@ public final class HostRestart {
   }
 
   private static List<String> argumentsOf(long pid) throws IOException {
-    return List.of(Files.readString(Path.of("/proc/" + pid + "/cmdline")).split("\0", 0)).stream()
+    return ProcessArguments.of(Path.of("/proc/" + pid)).stream()
         .dropWhile(word -> !word.equals("agent"))
         .toList();
   }

@@ -52,7 +52,7 @@ public final class Systemd implements Supervisor {
   }
 
   @Override
-  public void start(HostConfig config) throws IOException, InterruptedException {
+  public void start(HostConfig config) throws IOException {
     failure = null;
     Exec.checked("systemctl", "daemon-reload");
     if (property("LoadState").equals("not-found")) {
@@ -86,7 +86,7 @@ public final class Systemd implements Supervisor {
   }
 
   @Override
-  public void revert() throws IOException, InterruptedException {
+  public void revert() throws IOException {
     UnitState previous = beforeStart;
     if (previous == null) {
       return;
@@ -111,7 +111,7 @@ public final class Systemd implements Supervisor {
    * Installs the unit. A root service must not run from a checkout or a download directory, so such
    * a build is installed in /usr/local.
    */
-  private void installUnit() throws IOException, InterruptedException {
+  private void installUnit() throws IOException {
     Path home = Path.of(System.getProperty("weft.home", "/usr/bin"));
     if (Files.exists(home.resolveSibling("lib/weft/installed"))
         || home.equals(Path.of("/usr/bin"))) {
@@ -139,7 +139,7 @@ public final class Systemd implements Supervisor {
   }
 
   /** Passes on what the unit would not see: another file, other paths and environment variables. */
-  private static void writeDropIn(HostConfig config) throws IOException, InterruptedException {
+  private static void writeDropIn(HostConfig config) throws IOException {
     List<String> lines = new ArrayList<>();
     List<String> arguments = config.agentArguments();
     if (arguments.size() > 1) {
@@ -222,12 +222,12 @@ public final class Systemd implements Supervisor {
   }
 
   /** Whether the unit runs an agent on another data directory. */
-  static boolean runsAnother(HostFiles files) throws IOException, InterruptedException {
+  static boolean runsAnother(HostFiles files) throws IOException {
     return property("ActiveState").equals("active") && !runs(files);
   }
 
   /** Enables a unit that was started by hand. Returns whether that was a change. */
-  static boolean enableIfRunning(HostFiles files) throws IOException, InterruptedException {
+  static boolean enableIfRunning(HostFiles files) throws IOException {
     if (!runs(files) || property("UnitFileState").equals("enabled")) {
       return false;
     }
@@ -235,25 +235,25 @@ public final class Systemd implements Supervisor {
     return true;
   }
 
-  static boolean runs(HostFiles files) throws IOException, InterruptedException {
+  static boolean runs(HostFiles files) throws IOException {
     long pid = mainPid();
     return DirectoryLock.holder(files.directory()).filter(agent -> agent.pid() == pid).isPresent();
   }
 
   /** The PID of the unit's agent, or 0. */
-  static long mainPid() throws IOException, InterruptedException {
+  static long mainPid() throws IOException {
     return Long.parseLong(property("MainPID"));
   }
 
   /** Restarts the unit, and returns once the new agent is ready. */
-  static void restart() throws IOException, InterruptedException {
+  static void restart() throws IOException {
     Exec.checked("systemctl", "daemon-reload");
     Exec _ = Exec.run("systemctl", "reset-failed", UNIT);
     Exec.checked("systemctl", "restart", UNIT);
   }
 
   /** Stops the unit, and returns whether it was running. */
-  static boolean stop() throws IOException, InterruptedException {
+  static boolean stop() throws IOException {
     if (Set.of("inactive", "failed").contains(property("ActiveState"))) {
       return false;
     }
@@ -262,7 +262,7 @@ public final class Systemd implements Supervisor {
   }
 
   /** Stops the unit and keeps it from starting at boot. Returns whether it was running. */
-  static boolean disable() throws IOException, InterruptedException {
+  static boolean disable() throws IOException {
     boolean running = stop();
     if (property("UnitFileState").equals("enabled")) {
       Exec.checked("systemctl", "disable", UNIT);
@@ -270,7 +270,7 @@ public final class Systemd implements Supervisor {
     return running;
   }
 
-  private static String property(String name) throws IOException, InterruptedException {
+  private static String property(String name) throws IOException {
     return Exec.checked("systemctl", "show", "--value", "-p", name, UNIT);
   }
 }

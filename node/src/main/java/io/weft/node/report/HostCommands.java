@@ -1,15 +1,14 @@
 package io.weft.node.report;
 
+import io.weft.linux.process.Subprocess;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Read-only commands that describe the host's networking. */
 final class HostCommands {
-  private static final int TIMEOUT_SECONDS = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_BYTES = 4 << 20;
 
   /**
@@ -30,20 +29,11 @@ final class HostCommands {
 
   private HostCommands() {}
 
-  /** Runs a command and returns its output and errors, cut off at a time limit and a size limit. */
+  /** Runs a command and returns its output and errors, cut off at a size limit. */
   static String run(String command) throws IOException {
-    Process process = new ProcessBuilder(command.split(" ", -1)).redirectErrorStream(true).start();
-    CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .execute(process::destroyForcibly);
-    try (InputStream output = process.getInputStream()) {
-      byte[] bytes = output.readNBytes(MAX_BYTES);
-      return "$ "
-          + command
-          + "\n"
-          + new String(bytes, StandardCharsets.UTF_8)
-          + (bytes.length == MAX_BYTES ? "\n[truncated]\n" : "");
-    } finally {
-      process.destroyForcibly();
-    }
+    var builder = new ProcessBuilder(command.split(" ", -1)).redirectErrorStream(true);
+    String output = Subprocess.run(builder, TIMEOUT, MAX_BYTES).output();
+    boolean truncated = output.getBytes(StandardCharsets.UTF_8).length >= MAX_BYTES;
+    return "$ " + command + "\n" + output + (truncated ? "\n[truncated]\n" : "");
   }
 }

@@ -1,11 +1,13 @@
 package io.weft.node.startup;
 
+import io.weft.linux.process.Subprocess;
 import io.weft.vxlan.detached.EncryptorProcess;
 import io.weft.vxlan.detached.EncryptorTraining;
 import io.weft.vxlan.detached.JvmFlags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -40,10 +42,11 @@ public final class StartupCaches {
   }
 
   /** A command prefix that enters a new network namespace; empty if none is permitted. */
-  private static List<String> isolation() throws InterruptedException {
+  private static List<String> isolation() {
     try {
       for (String flags : List.of("-n", "-Urn")) {
-        if (new ProcessBuilder("unshare", flags, "true").start().waitFor() == 0) {
+        if (Subprocess.run(List.of("unshare", flags, "true"), Duration.ofMinutes(1)).exitCode()
+            == 0) {
           return List.of("unshare", flags);
         }
       }

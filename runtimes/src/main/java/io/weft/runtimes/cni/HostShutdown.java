@@ -1,8 +1,9 @@
 package io.weft.runtimes.cni;
 
-import java.io.BufferedReader;
+import io.weft.linux.process.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /** Asks systemd whether the host is shutting down, which runtimes do not tell their plugins. */
 final class HostShutdown {
@@ -13,16 +14,9 @@ final class HostShutdown {
   /** Whether the host is shutting down; always false without systemd. */
   static boolean isUnderWay() {
     try {
-      Process systemctl = new ProcessBuilder("systemctl", "is-system-running").start();
-      try (BufferedReader output = systemctl.inputReader()) {
-        return systemctl.waitFor(TIMEOUT) && "stopping".equals(output.readLine());
-      } finally {
-        systemctl.destroy();
-      }
+      Subprocess state = Subprocess.run(List.of("systemctl", "is-system-running"), TIMEOUT);
+      return state.output().lines().anyMatch("stopping"::equals);
     } catch (IOException _) {
-      return false;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
       return false;
     }
   }

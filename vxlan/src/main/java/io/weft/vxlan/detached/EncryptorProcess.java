@@ -1,6 +1,7 @@
 package io.weft.vxlan.detached;
 
 import io.weft.linux.ffi.NativeBuffer;
+import io.weft.linux.process.ProcessArguments;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.user.EncryptorSettings;
 import java.io.BufferedReader;
@@ -54,7 +55,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
           || !users(there).equals(users(here))) {
         return Optional.empty();
       }
-      List<String> command = List.of(Files.readString(there.resolve("cmdline")).split("\0", 0));
+      List<String> command = ProcessArguments.of(there);
       return command.size() > 1 && command.get(1).startsWith(MARK)
           ? Optional.of(new EncryptorProcess(process, command))
           : Optional.empty();

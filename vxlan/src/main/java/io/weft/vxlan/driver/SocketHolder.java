@@ -2,9 +2,9 @@ package io.weft.vxlan.driver;
 
 import io.weft.linux.ffi.Children;
 import io.weft.linux.ffi.Processes;
+import io.weft.linux.process.ProcessArguments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +100,7 @@ record SocketHolder(int pid, UdpSocket socket) {
 
   private static boolean hasTheName(Path process) {
     try {
-      return Files.readString(process.resolve("cmdline"), StandardCharsets.ISO_8859_1)
-          .contains(NAME + '\0');
+      return ProcessArguments.of(process).stream().anyMatch(word -> word.endsWith(NAME));
     } catch (IOException e) {
       return false; // The process has exited.
     }

@@ -1,11 +1,11 @@
 package io.weft.node.dns.host;
 
+import io.weft.linux.process.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 final class SystemdResolved {
   private static final String BUS = "/run/dbus/system_bus_socket";
-  private static final int TIMEOUT_SECONDS = 10;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private SystemdResolved() {}
 
@@ -51,24 +51,13 @@ final class SystemdResolved {
   }
 
   private static String resolvectl(String... arguments) throws IOException {
-    ProcessBuilder command = new ProcessBuilder("resolvectl").redirectErrorStream(true);
-    command.command().addAll(List.of(arguments));
-    Process process = command.start();
-    try {
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        throw new IOException("resolvectl timed out");
-      }
-      String output =
-          new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      if (process.exitValue() != 0) {
-        throw new IOException("resolvectl failed: " + output.lines().findFirst().orElse(""));
-      }
-      return output;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    } finally {
-      process.destroyForcibly();
+    Subprocess result =
+        Subprocess.run(
+            Stream.concat(Stream.of("resolvectl"), Stream.of(arguments)).toList(), TIMEOUT);
+    String output = result.output().strip();
+    if (result.exitCode() != 0) {
+      throw new IOException("resolvectl failed: " + output.lines().findFirst().orElse(""));
     }
+    return output;
   }
 }

@@ -1,6 +1,7 @@
 package io.weft.runtimes.docker.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.linux.process.ProcessArguments;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ record EngineProcess(Path directory, List<String> words) {
       Pattern.compile(" 00010000 0001 01 +([1-9][0-9]*) (/.*)");
 
   static EngineProcess of(Path directory) throws IOException {
-    String commandLine = Files.readString(directory.resolve("cmdline"));
+    String commandLine = String.join("\0", ProcessArguments.of(directory));
     return new EngineProcess(directory, List.of(commandLine.split("[\0=]", -1)));
   }
 
