@@ -3,7 +3,6 @@ package io.weft.hostnet.policy;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.Table;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A snapshot of the kernel's grants, for a process other than the agent. */
 public final class InstalledGrants {
@@ -27,19 +26,5 @@ public final class InstalledGrants {
         answer.addresses().stream().map(ip -> new DnsGrant(answer.name(), ip)).toList();
     return answer.endpointIds().stream()
         .anyMatch(id -> records.of(id).keySet().containsAll(needed));
-  }
-
-  /** Whether every address of the answer stays permitted for its TTL. */
-  public boolean covers(long now, DomainGrants.Answer answer) {
-    long needed = TimeUnit.SECONDS.toNanos(answer.ttlSeconds());
-    return answer.endpointIds().stream()
-        .map(records::of)
-        .anyMatch(
-            expiries ->
-                answer.addresses().stream()
-                    .allMatch(
-                        ip ->
-                            expiries.getOrDefault(new DnsGrant(answer.name(), ip), now) - now
-                                > needed));
   }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "restart",
     description = {
       "Restart this host's agent without interrupting DNS.",
-      "This command serves the containers' queries until the new agent has caught up. Package upgrades run it."
+      "A standby resolver serves the containers until the new agent takes over. Package upgrades run it."
     },
     footer = {"", "Example:", "  weft restart", "  weft restart --hold-level"})
 public final class RestartCommand implements Callable<Integer> {

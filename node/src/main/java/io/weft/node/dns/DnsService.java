@@ -111,24 +111,11 @@ public final class DnsService implements AutoCloseable {
   }
 
   static DnsService standby(Path resolvConf, DnsState state, Map<String, EngineSandbox> sandboxes) {
-    DnsService service =
-        new DnsService(resolvConf, host -> new StandbyPermits(host, false), () -> {}, true);
-    WarmUp.run(service.loop(), service.resolvConf);
-    return service.serve(state, sandboxes);
-  }
-
-  /** Like {@link #standby}, for a process that outlives the agent. */
-  public static DnsService detachedStandby(DnsState state, Map<String, EngineSandbox> sandboxes) {
-    return new DnsService(
-            DnsFeed.RESOLV_CONF, host -> new StandbyPermits(host, true), () -> {}, true)
-        .serve(state, sandboxes);
-  }
-
-  private DnsService serve(DnsState fixed, Map<String, EngineSandbox> described) {
-    describe(described);
-    state = fixed;
-    reconcile();
-    return this;
+    DnsService service = new DnsService(resolvConf, StandbyPermits::new, () -> {}, true);
+    service.describe(sandboxes);
+    service.state = state;
+    service.reconcile();
+    return service;
   }
 
   /**

@@ -16,24 +16,21 @@ final class StandbyPermits implements Permits {
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NetworkNamespace host;
-  private final boolean detached;
 
-  /** Read once, because {@link #refuses} must not block. */
-  private final @Nullable InstalledGrants atStart;
+  /** The state may predate the filter. Read once, because {@link #refuses} must not block. */
+  private final InstalledGrants atStart;
 
   private @Nullable InstalledGrants snapshot;
   private long readNanos;
 
-  /** A {@code detached} standby has no agent beside it, and its state may predate the filter. */
-  StandbyPermits(NetworkNamespace host, boolean detached) {
+  StandbyPermits(NetworkNamespace host) {
     this.host = host;
-    this.detached = detached;
-    atStart = detached ? installed() : null;
+    atStart = installed();
   }
 
   @Override
   public boolean refuses(List<String> endpointIds, String name) {
-    return atStart != null && endpointIds.stream().anyMatch(atStart::restricts);
+    return endpointIds.stream().anyMatch(atStart::restricts);
   }
 
   @Override
@@ -42,9 +39,7 @@ final class StandbyPermits implements Permits {
     var answer = new DomainGrants.Answer(endpointIds, name, addresses, ttlSeconds);
     return CompletableFuture.runAsync(
         () -> {
-          if (!(detached
-              ? installed().contains(answer)
-              : installed().covers(System.nanoTime(), answer))) {
+          if (!installed().contains(answer)) {
             throw new IllegalStateException("the answer has a new address");
           }
         });

@@ -4,41 +4,21 @@ import io.weft.linux.process.ProcessArguments;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.datadir.DirectoryLock;
-import io.weft.node.dns.DnsService;
-import io.weft.node.dns.standby.StandbyState;
-import io.weft.node.dns.state.DnsState;
-import io.weft.node.runtime.RuntimeAdapter;
-import io.weft.overlay.dns.EngineSandbox;
-import io.weft.overlay.records.ClusterEndpoints;
-import io.weft.overlay.registry.MalformedRegistryException;
-import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.node.dns.standby.StandbyKeeper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
-/** Replaces the running agent, and serves DNS from this process until the new one has the names. */
+/** Replaces the running agent, while the standby resolver serves DNS. */
 public final class HostRestart {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-
-  /**
-   * How long to wait for the new agent to know all names. It expires only if endpoints or hosts
-   * went away during the restart.
-   */
-  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(45);
-
-  /** The time for queries in flight to end, and for the agent to apply what its API shows. */
-  private static final Duration OVERLAP = Duration.ofSeconds(1);
 
   private final HostConfig config;
   private final Consumer<String> notes;
@@ -51,7 +31,7 @@ public final class HostRestart {
   }
 
   /**
-   * Returns once the new agent serves DNS, with its status unless it is too busy to give one.
+   * Returns once the new agent runs, with its status unless it is too busy to give one.
    *
    * @param background starts an agent that systemd does not manage
    */
@@ -116,42 +96,11 @@ public final class HostRestart {
   }
 
   private void restart(Supervisor supervisor) throws IOException, InterruptedException {
-    DnsState state = readState();
-    if (state.clients().isEmpty()) {
-      replaceAgent(supervisor);
-      return;
-    }
-    try (DnsService standby = DnsService.standby(state, sandboxes())) {
-      standby.problems(problem -> notes.accept("warning: " + problem.message()));
-      Thread.sleep(OVERLAP);
-      replaceAgent(supervisor);
-      Deadline deadline = Deadline.after(CATCH_UP_TIMEOUT);
-      while (!hasCaughtUp(state.endpoints()) && deadline.pause()) {
-        Thread.sleep(OVERLAP); // the listing is large in a large cluster
-      }
-      Thread.sleep(OVERLAP);
-      standby.drain();
-      Thread.sleep(OVERLAP);
-    }
-  }
-
-  /**
-   * Reads the running agent's DNS state. A failure is only a warning, because a broken agent must
-   * still be restartable.
-   */
-  private DnsState readState() {
     try {
-      var saved = config.files().replica().load();
-      var registry =
-          saved == null ? new RegistryState() : RegistryState.restore(saved.state().toByteArray());
-      return StandbyState.read(config.files().loadLocal(), registry, agent);
-    } catch (IOException | MalformedRegistryException | ApiException e) {
-      notes.accept("warning: names will not resolve during the restart: " + e.getMessage());
-      return DnsState.UNUSED;
+      StandbyKeeper.startStandby(config.settings().socket());
+    } catch (IOException | RuntimeException e) { // a broken host must still be restartable
+      notes.accept("warning: names may not resolve during the restart: " + e.getMessage());
     }
-  }
-
-  private void replaceAgent(Supervisor supervisor) throws IOException, InterruptedException {
     if (supervisor instanceof Systemd) {
       Systemd.restart();
     } else {
@@ -161,10 +110,7 @@ public final class HostRestart {
     }
   }
 
-  /**
-   * Waits for the new agent, with retries. It may be too busy to respond, which must not end the
-   * standby resolver.
-   */
+  /** Waits for the new agent, with retries, because it may be too busy to respond. */
   private void awaitStart(Supervisor supervisor) throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(START_TIMEOUT);
     while (true) {
@@ -177,24 +123,5 @@ public final class HostRestart {
         }
       }
     }
-  }
-
-  private boolean hasCaughtUp(ClusterEndpoints before) {
-    List<EndpointView> listed;
-    try {
-      listed = agent.endpoints().endpoints();
-    } catch (ApiException _) {
-      return false; // still busy starting
-    }
-    Map<String, Long> counts =
-        listed.stream().collect(Collectors.groupingBy(EndpointView::host, Collectors.counting()));
-    return before.byHost().keySet().stream()
-        .allMatch(host -> counts.getOrDefault(host.hex(), 0L) >= before.of(host).size());
-  }
-
-  private Map<String, EngineSandbox> sandboxes() {
-    Map<String, EngineSandbox> all = new LinkedHashMap<>();
-    RuntimeAdapter.load().forEach(runtime -> all.putAll(runtime.sandboxes(config.settings())));
-    return all;
   }
 }

@@ -8,12 +8,10 @@ import io.weft.node.http.Router;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
-import io.weft.overlay.dns.EngineSandbox;
 import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -61,11 +59,6 @@ public interface RuntimeAdapter extends AutoCloseable {
   /** Whether the runtime is running and should have this network, but does not yet. */
   default boolean lacks(WeftConfig settings, String network) {
     return false;
-  }
-
-  /** The runtime's containers for {@link DnsService#describe}; none if it is down. */
-  default Map<String, EngineSandbox> sandboxes(WeftConfig settings) {
-    return Map.of();
   }
 
   /** Called when the host has left the cluster or was revoked. */

@@ -9,10 +9,8 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.config.WeftConfig;
-import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.request.Reply;
 import io.weft.runtimes.docker.agent.ControlPlane;
-import io.weft.runtimes.docker.containers.ContainerNames;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.vxlan.attach.RouteLimit;
@@ -20,7 +18,6 @@ import io.weft.vxlan.desired.LocalPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -111,16 +108,6 @@ public final class DockerSupport implements RuntimeAdapter {
               .noneMatch(n -> n.name().equals(network) && n.usesWeftIpam());
     } catch (IOException | ApiException _) {
       return false;
-    }
-  }
-
-  @Override
-  public Map<String, EngineSandbox> sandboxes(WeftConfig settings) {
-    Engine engine = new Engine(settings.docker().socket(), settings.docker().pluginSocket());
-    try {
-      return isEnabled(settings) && engine.mayBeRunning() ? ContainerNames.read(engine) : Map.of();
-    } catch (IOException | ApiException _) {
-      return Map.of();
     }
   }
 

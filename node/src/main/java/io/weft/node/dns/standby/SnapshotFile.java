@@ -2,6 +2,7 @@ package io.weft.node.dns.standby;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import io.weft.node.dns.standby.proto.Saved;
 import io.weft.overlay.registry.MalformedRegistryException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,8 @@ import java.util.Optional;
  * standby serves only while that stays the same. Later releases must keep the token first.
  */
 public record SnapshotFile(Path socket) {
-  private static final String FORMAT = "weft-dns-1";
+  private static final String FORMAT = "weft-dns-2";
+  private static final String UNTAGGED_FORMAT = "weft-dns-1";
 
   Path path() {
     return Path.of(socket + ".dns");
@@ -41,20 +43,24 @@ public record SnapshotFile(Path socket) {
         next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     try (OutputStream file = Files.newOutputStream(next)) {
       CodedOutputStream out = CodedOutputStream.newInstance(file);
-      snapshot.write(new Fields.Writer(out).text(token).text(FORMAT));
+      out.writeStringNoTag(token);
+      out.writeStringNoTag(FORMAT);
+      out.writeMessageNoTag(snapshot.encode());
       out.flush();
     }
     Files.move(next, path(), StandardCopyOption.ATOMIC_MOVE);
   }
 
   Snapshot read() throws IOException {
-    var in = new Fields.Reader(CodedInputStream.newInstance(Files.readAllBytes(path())));
+    var in = CodedInputStream.newInstance(Files.readAllBytes(path()));
     try {
-      String _ = in.text();
-      if (!in.text().equals(FORMAT)) {
-        throw new IOException(path() + " has another release's format");
-      }
-      return Snapshot.read(in);
+      String _ = in.readString();
+      return Snapshot.decode(
+          switch (in.readString()) {
+            case FORMAT -> Saved.State.parseFrom(in.readByteBuffer());
+            case UNTAGGED_FORMAT -> UntaggedMessage.read(in, Saved.State.newBuilder()).build();
+            default -> throw new IOException(path() + " has another release's format");
+          });
     } catch (MalformedRegistryException | RuntimeException e) {
       throw new IOException(path() + " is damaged: " + e.getMessage(), e);
     }

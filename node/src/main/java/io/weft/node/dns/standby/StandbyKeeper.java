@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ public final class StandbyKeeper implements AutoCloseable {
   private static final Duration DEBOUNCE = Duration.ofMillis(100);
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final Duration HANDOVER = Duration.ofSeconds(2);
-  private static final Duration HANDOVER_POLL = Duration.ofMillis(10);
+  private static final Duration EARLY_START = Duration.ofSeconds(30);
 
   /** Saving takes at most one part in this many of a core. */
   private static final int COST_FACTOR = 50;
@@ -69,6 +69,18 @@ public final class StandbyKeeper implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("event=dns-snapshot-ignored cause=\"{}\"", e.getMessage());
       return DnsState.UNUSED;
+    }
+  }
+
+  /**
+   * Starts this build's standby for a running agent, if that has DNS clients. After an upgrade, the
+   * agent cannot start its own, because its jars are gone.
+   */
+  public static void startStandby(Path socket) throws IOException {
+    SnapshotFile file = new SnapshotFile(socket);
+    Optional<String> token = file.token();
+    if (token.isPresent() && !new Watcher(file, token.get(), List.of()).trigger(EARLY_START)) {
+      throw new IOException("the standby resolver did not start; see " + file.log());
     }
   }
 
@@ -184,19 +196,8 @@ public final class StandbyKeeper implements AutoCloseable {
     closed = true;
     Watcher last = watcher;
     watcher = null;
-    if (last == null) {
-      return;
-    }
-    try {
-      Files.deleteIfExists(file.readyMark());
-    } finally {
-      last.trigger();
-    }
-    long start = System.nanoTime();
-    while (last.isAlive()
-        && !Files.exists(file.readyMark())
-        && System.nanoTime() - start < HANDOVER.toNanos()) {
-      LockSupport.parkNanos(HANDOVER_POLL.toNanos());
+    if (last != null) {
+      boolean _ = last.trigger(HANDOVER);
     }
   }
 }

@@ -4,9 +4,6 @@ import io.weft.linux.ffi.Descriptors;
 import io.weft.linux.netns.NamespaceClaim;
 import io.weft.node.dns.DnsService;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,9 +16,6 @@ public final class StandbyMain {
 
   /** The time for queries in flight to end. */
   private static final Duration DRAIN = Duration.ofSeconds(1);
-
-  /** An agent that listens for this many polls without taking over is of an older release. */
-  private static final int OLDER_AGENT_POLLS = 50;
 
   /** An agent that runs for this many polls without taking over has another socket. */
   private static final int OTHER_AGENT_POLLS = 150;
@@ -48,7 +42,7 @@ public final class StandbyMain {
       return;
     }
     Snapshot snapshot = file.read();
-    DnsService service = DnsService.detachedStandby(snapshot.state(), snapshot.sandboxes());
+    DnsService service = DnsService.standby(snapshot.state(), snapshot.sandboxes());
     try {
       Files.write(file.readyMark(), new byte[0]);
     } catch (IOException e) {
@@ -59,26 +53,15 @@ public final class StandbyMain {
         .start(
             () ->
                 Arrays.stream(arguments).skip(2).map(Integer::valueOf).forEach(Descriptors::close));
-    int listening = 0;
     int running = 0;
     while (file.token().equals(token)) {
       Thread.sleep(POLL);
-      listening = isListening(file.socket()) ? listening + 1 : 0;
       running = NamespaceClaim.isHeld(NamespaceClaim.AGENT) ? running + 1 : 0;
-      if (listening == OLDER_AGENT_POLLS || running == OTHER_AGENT_POLLS) {
+      if (running == OTHER_AGENT_POLLS) {
         file.delete();
       }
     }
     service.drain();
     Thread.sleep(DRAIN);
-  }
-
-  private static boolean isListening(Path socket) {
-    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      channel.configureBlocking(false); // a frozen agent's backlog fills up
-      return channel.connect(UnixDomainSocketAddress.of(socket));
-    } catch (IOException _) {
-      return false;
-    }
   }
 }

@@ -3,9 +3,13 @@ package io.weft.node.dns.standby;
 import io.weft.linux.ffi.Children;
 import io.weft.linux.ffi.Descriptors;
 import io.weft.vxlan.detached.JvmFlags;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A shell that waits for the end of a pipe from the agent, and then becomes the standby resolver.
@@ -19,11 +23,15 @@ final class Watcher {
   private static final String SCRIPT =
       "read -r _; test -e \"$0\" || exit; log=$1; shift; exec \"$@\" >\"$log\" 2>&1";
 
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  private final SnapshotFile file;
   private final ProcessHandle process;
   private final int pipe;
 
   /** The sockets must stay open until this returns. */
   Watcher(SnapshotFile file, String token, List<Integer> sockets) {
+    this.file = file;
     String home = System.getProperty("weft.home", "");
     List<String> command = new ArrayList<>(List.of(home + NAME, "-c", SCRIPT));
     command.add(file.path().toString());
@@ -55,9 +63,24 @@ final class Watcher {
     return process.isAlive();
   }
 
-  /** Starts the standby. Call either this or {@link #cancel}, once. */
-  void trigger() {
-    Descriptors.close(pipe);
+  /**
+   * Starts the standby, and returns whether it serves within the timeout. Call either this or
+   * {@link #cancel}, once.
+   */
+  boolean trigger(Duration timeout) throws IOException {
+    try {
+      Files.deleteIfExists(file.readyMark());
+    } finally {
+      Descriptors.close(pipe);
+    }
+    long start = System.nanoTime();
+    while (!Files.exists(file.readyMark())) {
+      if (!isAlive() || System.nanoTime() - start > timeout.toNanos()) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    return true;
   }
 
   void cancel() {

@@ -9,7 +9,6 @@ import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -69,16 +68,6 @@ public final class ContainerNames implements AutoCloseable {
     this.engine = engine;
     this.listener = listener;
     inspectors.allowCoreThreadTimeOut(true);
-  }
-
-  /** Reads a snapshot of the running containers' sandboxes, as a listener would receive it. */
-  public static Map<String, EngineSandbox> read(Engine engine) throws IOException {
-    List<EngineNetwork> networks = engine.networks();
-    List<NamedContainer> all = new ArrayList<>();
-    for (JsonNode summary : engine.running()) {
-      all.add(NamedContainer.of(inspect(engine, summary.path("Id").asText()), networks));
-    }
-    return NamedContainer.sandboxes(all, engine.nameServers());
   }
 
   /** Inspects a container, and replaces its sandbox's key with the path that its endpoints have. */
