@@ -73,7 +73,7 @@ class OtlpTest {
         until(
             "the ended warning is stale",
             () -> received("weft_warning{code=\"otlp-failed\"}").contains("} NaN "));
-        exportsThroughAProxyOrAroundIt();
+        exportsOnlyThroughTheProxy();
       } finally {
         receiver.destroyForcibly().waitFor();
       }
@@ -105,7 +105,7 @@ class OtlpTest {
         .start(1);
   }
 
-  private void exportsThroughAProxyOrAroundIt() throws Exception {
+  private void exportsOnlyThroughTheProxy() throws Exception {
     lab.sh(1, "ip address add 198.51.100.1/32 dev lo");
     Process squid = startSquid();
     try {
@@ -120,10 +120,8 @@ class OtlpTest {
       until("Squid relays", () -> received("weft_quorum{route=\"proxied\"}").contains("} 1 "));
 
       restartWithProxy("198.51.100.1", "wrong", "direct");
-      until(
-          "the agent goes direct",
-          () -> received("weft_quorum{route=\"direct\"}").contains("} 1 "));
-      assertThat(warnings()).doesNotContain("otlp-");
+      awaitFailure("HTTP status 403");
+      assertThat(received("weft_quorum{route=\"direct\"}")).doesNotContain("weft_quorum");
     } finally {
       squid.destroyForcibly().waitFor();
       lab.sh(1, "rm -f /dev/shm/weft" + squid.pid() + "-*");

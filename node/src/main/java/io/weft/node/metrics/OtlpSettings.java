@@ -37,11 +37,10 @@ final class OtlpSettings {
   final long intervalMillis;
   final long timeoutMillis;
 
-  /** False if the destination, the protocol or the credentials are not understood. */
+  /** False if the destination, its proxy, the protocol or the credentials are not understood. */
   final boolean usable;
 
   private final Map<String, String> unread = new TreeMap<>();
-  private boolean proxyIgnored;
   private String consequence = "no metrics are exported";
 
   OtlpSettings(
@@ -71,8 +70,8 @@ final class OtlpSettings {
         text -> require(text.matches("(?i)(.*, *)?otlp( *,.*)?"), text),
         "use otlp or none");
     headers = read(option("HEADERS"), Map.of(), OtlpSettings::pairs, PAIRS);
+    proxy = problems.isEmpty() ? proxy(environment) : Optional.empty();
     usable = problems.isEmpty();
-    proxy = usable ? proxy(environment) : Optional.empty();
 
     consequence = "it has no effect";
     // An inherited variable must not divert the credentials of the configured collector.
@@ -118,7 +117,9 @@ final class OtlpSettings {
     try {
       return OtlpProxy.of(url, environment);
     } catch (IllegalArgumentException _) {
-      proxyIgnored = true; // worth a warning only if the direct route fails
+      report(
+          "the value of " + url.getScheme() + "_proxy",
+          "use http://[USER:PASSWORD@]HOST:PORT, or list the collector in no_proxy");
       return Optional.empty();
     }
   }
@@ -129,9 +130,8 @@ final class OtlpSettings {
   }
 
   String remedy() {
-    return proxyIgnored
-        ? "%s_proxy is ignored: give it the form http://[USER:PASSWORD@]HOST:PORT, or check the collector"
-            .formatted(url.getScheme())
+    return proxy.isPresent()
+        ? "check the proxy and the collector, or list the collector in no_proxy to reach it directly"
         : "check the collector, and the otlp settings or OTEL_* variables";
   }
 

@@ -15,10 +15,13 @@ import io.weft.overlay.agent.control.Problem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests on the wire, and collectors that misbehave. The lab's OtlpTest has a real one. */
 @Timeout(120)
@@ -94,6 +99,28 @@ class OtlpExporterTest {
     assertThat(request.headers().get("A")).containsExactly("x:y");
     assertThat(request.headers().get("B")).containsExactly("variable");
     assertThat(new GZIPInputStream(request.body().newInput()).readAllBytes()).containsExactly(42);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void filesMayBeSavedAsOnWindows(String charset, @TempDir Path directory) throws Exception {
+    Charset encoding = Charset.forName(charset);
+    Path headers = Files.writeString(directory.resolve("headers"), "\uFEFFA: 1\r\nB: 2", encoding);
+    assertThat(failure("headersFile: " + headers)).isEmpty();
+    assertThat(requests.take().headers())
+        .containsEntry("A", List.of("1"))
+        .containsEntry("B", List.of("2"));
+
+    KeyStore roots =
+        KeyStore.getInstance(
+            Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(),
+            (char[]) null);
+    byte[] root = roots.getCertificate(roots.aliases().nextElement()).getEncoded();
+    String pem =
+        "\uFEFF-----BEGIN CERTIFICATE-----\r\n%s\r\n-----END CERTIFICATE-----"
+            .formatted(Base64.getMimeEncoder().encodeToString(root));
+    assertThat(failure("certificate: " + Files.writeString(directory.resolve("ca"), pem, encoding)))
+        .isEmpty();
   }
 
   @Test

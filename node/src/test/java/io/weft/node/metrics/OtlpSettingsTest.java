@@ -177,12 +177,19 @@ class OtlpSettingsTest {
   }
 
   @Test
-  void anUnsupportedProxyIsMentionedOnlyOnceTheExportFails() {
+  void anUnsupportedProxyStopsTheExportUnlessTheCollectorIsExempt() {
     OtlpSettings settings =
         settings("", "ENDPOINT=http://a.test/b?key=secret", "http_proxy=socks5://u:secret@p:1");
-    assertThat(settings.proxy).isEmpty();
-    assertThat(settings.problems).isEmpty();
-    assertThat(settings.remedy()).contains("http_proxy is ignored").doesNotContain("secret");
+    assertThat(settings.problems)
+        .singleElement()
+        .asString()
+        .contains("http_proxy is not supported, so no metrics are exported", "no_proxy")
+        .doesNotContain("secret");
+    assertThat(settings.usable).isFalse();
+    assertThat(
+            settings("", "ENDPOINT=http://a.test", "http_proxy=https://p:1", "no_proxy=a.test")
+                .usable)
+        .isTrue();
     assertThat(settings.destination()).isEqualTo("http://a.test/b/v1/metrics");
   }
 }
