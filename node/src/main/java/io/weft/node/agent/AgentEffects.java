@@ -320,9 +320,9 @@ final class AgentEffects implements HostEffects {
           "event="
               + event.type()
               + " subject="
-              + Json.quote(event.subject())
+              + Json.line(event.subject())
               + " cause="
-              + Json.quote(event.cause());
+              + Json.line(event.cause());
       if (FailureEvents.includes(event.type())) {
         LOG.warn(line);
       } else {

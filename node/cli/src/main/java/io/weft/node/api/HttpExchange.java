@@ -27,7 +27,7 @@ public final class HttpExchange implements AutoCloseable {
   public static final String SOCKET_GROUP = "weft";
 
   /** The body limit of {@code /v1/manifests}, which exceeds that of other requests. */
-  public static final int MAX_MANIFEST_BYTES = 16 << 20;
+  public static final int MAX_MANIFEST_BYTES = 32 << 20;
 
   /** The longest silence on an event stream, by which each end detects that the other is gone. */
   public static final int HEARTBEAT_SECONDS = 15;

@@ -1,9 +1,11 @@
 package io.weft.node.api;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
   /** For requests: rejects unknown keys, to catch typos. */
   private static final ObjectMapper STRICT =
-      JsonMapper.builder()
+      mapper()
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           // No coercion: 1.5 as an integer or 5 as a name is ambiguous.
@@ -35,13 +37,19 @@ public final class Json {
 
   /** For responses: a newer agent may send unknown keys. */
   private static final ObjectMapper TOLERANT =
-      JsonMapper.builder()
+      mapper()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           // Prevents terminal escape injection by peers: JSON allows a raw U+009B.
           .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
           .build();
 
   private Json() {}
+
+  /** A manifest is one string, which only the size of the HTTP body limits. */
+  private static JsonMapper.Builder mapper() {
+    var limits = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
+    return JsonMapper.builder(JsonFactory.builder().streamReadConstraints(limits).build());
+  }
 
   private static void onlyText(MutableCoercionConfig config) {
     config
@@ -57,17 +65,6 @@ public final class Json {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot serialize as JSON: " + value.getClass(), e);
     }
-  }
-
-  /** The text as a JSON string. Plain text is spared the cost of a generator. */
-  public static String quote(String text) {
-    for (int at = 0; at < text.length(); at++) {
-      char c = text.charAt(at);
-      if (c < ' ' || c > '~' || c == '"' || c == '\\') {
-        return line(text);
-      }
-    }
-    return '"' + text + '"';
   }
 
   public static String line(Object value) {

@@ -226,7 +226,9 @@ public final class ManifestResource {
   static Manifest read(List<ManifestFile> files) {
     Manifest manifest = new Manifest();
     boolean empty = true;
+    long bytes = 0;
     for (ManifestFile file : files) {
+      bytes = InputFiles.addManifestSize(bytes, file.text());
       try {
         empty &= !manifest.read(file.name(), file.text());
       } catch (InputException e) {

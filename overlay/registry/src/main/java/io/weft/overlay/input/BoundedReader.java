@@ -1,5 +1,6 @@
 package io.weft.overlay.input;
 
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.reader.StreamReader;
 
 /** Limits SnakeYAML's lookahead, whose cost is quadratic in the length of a word or comment. */
@@ -8,6 +9,13 @@ final class BoundedReader extends StreamReader {
 
   BoundedReader(String text) {
     super(text);
+  }
+
+  /** Lifts SnakeYAML's limit of 3 MiB on a document. Each kind of file has its own. */
+  static LoaderOptions options() {
+    LoaderOptions options = new LoaderOptions();
+    options.setCodePointLimit(Integer.MAX_VALUE);
+    return options;
   }
 
   @Override

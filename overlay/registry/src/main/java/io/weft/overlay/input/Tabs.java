@@ -1,6 +1,5 @@
 package io.weft.overlay.input;
 
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.scanner.Scanner;
 import org.yaml.snakeyaml.scanner.ScannerException;
 import org.yaml.snakeyaml.scanner.ScannerImpl;
@@ -15,7 +14,7 @@ final class Tabs {
     String spaced = text.replace('\t', ' ');
     int[] original = text.codePoints().toArray();
     int[] result = spaced.codePoints().toArray();
-    Scanner scanner = new ScannerImpl(new BoundedReader(spaced), new LoaderOptions());
+    Scanner scanner = new ScannerImpl(new BoundedReader(spaced), BoundedReader.options());
     int flowDepth = 0;
     int end = 0;
     try {

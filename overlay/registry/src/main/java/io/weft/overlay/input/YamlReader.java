@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -53,7 +52,7 @@ final class YamlReader {
 
   private YamlReader(String text) {
     mistakes = new YamlMistakes(text);
-    parser = new ParserImpl(new BoundedReader(text), new LoaderOptions());
+    parser = new ParserImpl(new BoundedReader(text), BoundedReader.options());
   }
 
   static YamlDocument read(String text, boolean several) {

@@ -3,7 +3,6 @@ package io.weft.node.cli.manifests;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
-import io.weft.node.api.HttpExchange;
 import io.weft.node.api.view.ApplyRequest;
 import io.weft.node.api.view.ApplyView;
 import io.weft.node.api.view.ManifestFile;
@@ -22,9 +21,6 @@ import picocli.CommandLine.Option;
 
 /** The flags of {@code weft apply} and {@code weft diff}. */
 final class ManifestOptions {
-  /** The size limit of manifests, which leaves room for JSON escapes in the request. */
-  private static final int MAX_KIB = HttpExchange.MAX_MANIFEST_BYTES / 1024 / 2;
-
   @Option(
       names = {"-f", "--filename"},
       paramLabel = "PATH",
@@ -54,19 +50,15 @@ final class ManifestOptions {
 
   ApplyView send(ApiClient client, boolean dryRun, Consumer<String> warn) {
     List<ManifestFile> files = new ArrayList<>();
-    long length = 0;
+    long bytes = 0;
     for (Path path : paths.stream().flatMap(path -> expand(path).stream()).distinct().toList()) {
       files.add(
           path.toString().equals("-")
-              ? new ManifestFile(InputFiles.STDIN, InputFiles.standardInput(MAX_KIB))
-              : new ManifestFile(path.toString(), InputFiles.read(path, MAX_KIB)));
-      length += files.getLast().text().length();
-      if (length > MAX_KIB * 1024L) {
-        throw new ApiException(
-            ErrorKind.USAGE,
-            "the files exceed %d MiB; apply them in parts, each with its own --owner"
-                .formatted(MAX_KIB / 1024));
-      }
+              ? new ManifestFile(
+                  InputFiles.STDIN, InputFiles.standardInput(InputFiles.MAX_MANIFESTS_KIB))
+              : new ManifestFile(
+                  path.toString(), InputFiles.read(path, InputFiles.MAX_MANIFESTS_KIB)));
+      bytes = InputFiles.addManifestSize(bytes, files.getLast().text());
     }
     ApplyView view =
         client.call(
