@@ -3,6 +3,7 @@ package io.weft.lab;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ffi.Processes;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.process.CallerLocale;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.lifecycle.AgentProgram;
@@ -115,6 +116,7 @@ public final class Lab {
   public void become(int host, List<String> command) throws IOException {
     LabState.Host target = store.state().host(host);
     Map<String, String> environment = new TreeMap<>(System.getenv());
+    CallerLocale.restore(environment);
     environment.put(LabProcesses.VARIABLE, folder.path().toString());
     environment.put("WEFT_SOCKET", target.socket());
     List<String> program = withLauncherOnPath(command);

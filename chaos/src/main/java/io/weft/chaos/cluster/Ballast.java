@@ -1,12 +1,10 @@
 package io.weft.chaos.cluster;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * A file that uses all free blocks of a host's dedicated file system.
@@ -22,7 +20,7 @@ public record Ballast(Path disk) {
    */
   private static final int MOST_BLOCKS = 16_384;
 
-  /** Java reports ENOSPC only as the C library's message. */
+  /** Java reports ENOSPC only as the C library's message, which the launcher keeps in English. */
   private static final String NO_SPACE = "No space left on device";
 
   /**
@@ -76,27 +74,11 @@ public record Ballast(Path disk) {
           file, new byte[BLOCK_BYTES], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       return true;
     } catch (IOException e) {
-      if (isNoSpace(String.valueOf(e.getMessage()))) {
+      if (String.valueOf(e.getMessage()).endsWith(NO_SPACE)) {
         return false;
       }
       throw new ClusterException(
           "cannot write " + file + ", for a reason other than a full disk: " + e, e);
-    }
-  }
-
-  private static boolean isNoSpace(String message) {
-    return message.endsWith(NO_SPACE) || message.endsWith(noSpaceInThisLocale());
-  }
-
-  /** The ENOSPC message, taken from a write to full(4) because it may be localized. */
-  private static String noSpaceInThisLocale() {
-    try {
-      Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);
-      return NO_SPACE;
-    } catch (FileSystemException e) {
-      return NO_SPACE; // it could not even be opened
-    } catch (IOException e) {
-      return Objects.requireNonNullElse(e.getMessage(), NO_SPACE);
     }
   }
 

@@ -2,6 +2,7 @@ package io.weft.chaos.service;
 
 import io.weft.chaos.cluster.Access;
 import io.weft.chaos.cluster.ClusterException;
+import io.weft.linux.process.CallerLocale;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +45,7 @@ final class Outage {
     ProcessBuilder builder =
         new ProcessBuilder("setsid", "sh", "-c", SCRIPT, "weft-chaos-outage", stop, start)
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    CallerLocale.restore(builder.environment());
     builder.environment().put("WEFT_HOST", host);
     try {
       shell = builder.start();

@@ -79,18 +79,9 @@ final class UserInputTest {
   }
 
   @Test
-  void utf8ArgumentsSurviveTheCLocaleAndOtherBytesAreRefused() throws Exception {
-    succeeds(setLabel("city=Malm\\303\\266"));
-    assertFails(setLabel("city=Malm\\366"), 2, "not UTF-8");
-    assertThat(weft("labels --set v=2.50 -o yaml").out()).contains("city: Malmö", "v: \"2.50\"");
-  }
-
-  private static Outcome setLabel(String printfFormat) throws Exception {
-    return WeftProcess.run(
-        null,
-        lab.folder(),
-        List.of("sh", "-c", "LC_ALL=C \"$@\" \"$(printf \"$0\")\"", printfFormat),
-        List.of("labels", "--socket", lab.lab().socket(1).toString(), "--set"));
+  void labelValuesStayText() {
+    assertThat(weft("labels --set city=Malmö --set v=2.50 -o yaml").out())
+        .contains("city: Malmö", "v: \"2.50\"");
   }
 
   @Test

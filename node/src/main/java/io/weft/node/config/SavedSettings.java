@@ -68,7 +68,8 @@ public final class SavedSettings {
     Path file = files.directory().resolve(HostFiles.SAVED_SETTINGS);
     StringBuilder kept = new StringBuilder();
     if (Files.exists(file)) {
-      Files.readAllLines(file).stream()
+      InputFiles.read(file, Settings.MAX_FILE_KIB)
+          .lines()
           .filter(line -> !keys.contains(line.split(":", 2)[0]))
           .forEach(line -> kept.append(line).append('\n'));
     }

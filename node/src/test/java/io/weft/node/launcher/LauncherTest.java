@@ -2,6 +2,8 @@ package io.weft.node.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.linux.process.CallerLocale;
+import io.weft.linux.process.Subprocess;
 import io.weft.testing.Programs;
 import io.weft.vxlan.detached.JvmFlags;
 import java.io.IOException;
@@ -11,14 +13,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher of a package, with a Java that only says how it was called. */
 final class LauncherTest {
@@ -87,6 +93,28 @@ final class LauncherTest {
         .containsExactly("lab", "exec", "1", "--", "echo", "a b", "$HOME", "");
     assertThat(lines.get(main - 1))
         .isEqualTo(home.toRealPath() + "/lib/a.jar:" + home.toRealPath() + "/lib/b.jar");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "C", "de_DE.ISO-8859-1"})
+  void javaGetsUtf8AndTheUsersProgramsGetTheirOwnLocale(String locale) throws Exception {
+    addJars("a.jar");
+    Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nexec env\n");
+    Map<String, String> caller =
+        locale.isEmpty() ? Map.of() : Map.of("LC_ALL", locale, "LANGUAGE", "de");
+    ProcessBuilder builder = Programs.command(home.resolve("weft").toString(), "agent");
+    builder.environment().keySet().retainAll(List.of("PATH"));
+    builder.environment().put("JAVA_HOME", jdk.toString());
+    builder.environment().putAll(caller);
+    Map<String, String> seen = new TreeMap<>();
+    Subprocess.run(builder.redirectErrorStream(true), Duration.ofMinutes(1))
+        .output()
+        .lines()
+        .filter(line -> line.matches("\\w*(LC_ALL|LANGUAGE)=.*"))
+        .forEach(line -> seen.put(line.split("=", 2)[0], line.split("=", 2)[1]));
+    assertThat(seen).containsEntry("LC_ALL", "C.UTF-8").containsEntry("LANGUAGE", "");
+    CallerLocale.restore(seen);
+    assertThat(seen).isEqualTo(caller);
   }
 
   @Test

@@ -179,14 +179,7 @@ public final class ConfigLoader {
     environment.forEach(
         (name, value) -> {
           ConfigKey key = byVariable.get(name);
-          if (key != null && value.contains("\uFFFD")) {
-            // The JVM substitutes this character for bytes that it cannot decode.
-            errors.add(
-                new ConfigError(
-                    new Origin.Variable(name),
-                    key.path(),
-                    "cannot be decoded; use UTF-8 text and a UTF-8 locale"));
-          } else if (key != null) {
+          if (key != null) {
             set(key, key.itemsOf(value), new Origin.Variable(name));
           } else if (inSection(name)) {
             errors.add(

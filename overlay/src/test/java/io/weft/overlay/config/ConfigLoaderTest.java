@@ -233,6 +233,5 @@ class ConfigLoaderTest {
         .hasSizeLessThan(2_100)
         .contains("it must be");
     assertThat(bad("a: 1\n".repeat(500))).hasSize(101);
-    assertThat(bad("", Map.of("WEFT_LABELS", "a=\uFFFD"), Map.of()).getFirst()).contains("UTF-8");
   }
 }

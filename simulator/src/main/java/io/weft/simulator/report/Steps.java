@@ -2,6 +2,7 @@ package io.weft.simulator.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.weft.simulator.fleet.ServiceStep;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -106,7 +107,8 @@ final class Steps {
   private static String preview(byte[] payload) {
     String text = new String(payload, UTF_8);
     String cut = "… (" + payload.length + " bytes)";
-    if (text.chars().noneMatch(c -> c == 0xfffd || (c < ' ' && c != '\n' && c != '\t'))) {
+    if (ByteString.copyFrom(payload).isValidUtf8()
+        && text.chars().noneMatch(c -> c < ' ' && c != '\n' && c != '\t')) {
       return text.codePointCount(0, text.length()) <= MAX_TEXT_CHARS
           ? '"' + text + '"'
           : '"' + text.substring(0, text.offsetByCodePoints(0, MAX_TEXT_CHARS)) + cut;

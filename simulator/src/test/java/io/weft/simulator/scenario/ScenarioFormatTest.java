@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.testing.SavedAs;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ScenarioFormatTest {
   private static Scenario valid(String text) {
@@ -82,7 +85,20 @@ class ScenarioFormatTest {
     assertThat(Scenarios.parse(file))
         .isEqualTo(
             new ScenarioResult.Invalid(
-                List.of(new ScenarioError(file.toString(), 1, "", "the file is not UTF-8 text"))));
+                List.of(
+                    new ScenarioError(
+                        file.toString(), 1, "", "the file is not UTF-8 text; save it as UTF-8"))));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_file_means_the_same_however_it_was_saved(SavedAs style, @TempDir Path directory)
+      throws Exception {
+    String text = "name: tiny\nhosts: 3\nduration: 1m30s\n";
+    Path file = style.write(directory.resolve("tiny.yaml"), text);
+    assertThat(Scenarios.parse(file))
+        .isInstanceOf(ScenarioResult.Valid.class)
+        .isEqualTo(Scenarios.parse(file.toString(), text));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.weft.node.cli;
 
-import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
 import io.weft.node.cli.common.CommandGroup;
 import io.weft.node.cli.diagnostics.ExplainCommand;
@@ -90,13 +89,7 @@ public final class WeftMain extends CommandGroup {
     }
     prepareProcess();
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    int code;
-    try {
-      code = run(out, err, Arguments.decode(args));
-    } catch (ApiException e) {
-      err.println("weft: " + e.line());
-      code = e.kind().exitCode();
-    }
+    int code = run(out, err, args);
     out.flush();
     err.flush();
     System.exit(code);

@@ -1,16 +1,15 @@
 package io.weft.overlay.input;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** Decodes user-supplied files, and makes their content safe to quote in errors. */
 public final class InputText {
@@ -21,7 +20,7 @@ public final class InputText {
   private InputText() {}
 
   /**
-   * Reads UTF-8, or UTF-16 or UTF-32 with a byte order mark. The limit also holds for pipes.
+   * Reads UTF-8, or UTF-16 with a byte order mark. The limit also holds for pipes.
    *
    * @throws InputException if the file is too large or is not text; the message follows its name
    */
@@ -38,23 +37,11 @@ public final class InputText {
       String limit = maxKib % KIB == 0 ? maxKib / KIB + " MiB" : maxKib + " KiB";
       throw new InputException(1, "is too long: the limit is " + limit);
     }
-    Charset charset = charset(bytes);
-    try {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    try (Reader reader = new UnicodeReader(new ByteArrayInputStream(bytes))) {
+      return reader.readAllAsString();
     } catch (CharacterCodingException _) {
-      throw new InputException(1, "is not " + charset + " text");
+      throw new InputException(1, "is not UTF-8 text; save it as UTF-8");
     }
-  }
-
-  private static Charset charset(byte[] bytes) {
-    String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
-    if (start.equals("fffe0000") || start.equals("0000feff")) {
-      return StandardCharsets.UTF_32;
-    }
-    return start.startsWith("fffe") || start.startsWith("feff")
-        ? StandardCharsets.UTF_16
-        : StandardCharsets.UTF_8;
   }
 
   /** Escapes control and invisible characters, as in a double-quoted YAML string. */

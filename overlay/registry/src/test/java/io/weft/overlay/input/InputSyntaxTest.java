@@ -9,6 +9,8 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class InputSyntaxTest {
   private static void assertRefused(String yaml, String reason) {
@@ -43,7 +45,7 @@ class InputSyntaxTest {
   @Test
   void encodingsLineEndsAndEmptyDocumentsChangeNothing() throws IOException {
     String yaml = "city: Łódź\nlist:\n  - a\n";
-    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
       for (String lineEnd : List.of("\n", "\r\n", "\r", " \n", "\t\n")) {
         byte[] bytes =
             ("\uFEFF" + yaml + "---\n").replace("\n", lineEnd).getBytes(Charset.forName(charset));
@@ -51,6 +53,26 @@ class InputSyntaxTest {
             .isEqualTo(YamlDocument.parse(yaml));
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16LE", "UTF-16BE", "X-UTF-32LE-BOM", "X-UTF-32BE-BOM"})
+  void otherEncodingsAreRefused(String charset) {
+    for (String yaml : List.of("city: Malmö\n", "city: Malmö")) {
+      var in = new ByteArrayInputStream(yaml.getBytes(Charset.forName(charset)));
+      assertThatThrownBy(() -> YamlDocument.parse(InputText.read(in, 1)))
+          .isInstanceOf(InputException.class)
+          .hasMessageContaining("as UTF-8");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {" ", "\t"})
+  void aDocumentMayFillTheLargestFile(String separator) {
+    String item = "-" + separator + "x".repeat(1_021) + "\n";
+    assertThat(YamlDocument.parse(item.repeat(16 * 1_024)).root())
+        .isInstanceOfSatisfying(
+            YamlNode.Sequence.class, list -> assertThat(list.items()).hasSize(16 * 1_024));
   }
 
   @Test
