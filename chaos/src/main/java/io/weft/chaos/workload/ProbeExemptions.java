@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** Decides from a round's faults and changes which probes may go wrong. It never sees a result. */
 final class ProbeExemptions {
@@ -19,10 +20,9 @@ final class ProbeExemptions {
   /** The change that restores a replaced host's endpoints, which completes the heal. */
   static final String REJOIN = "rejoin";
 
-  private static final long SECOND = 1_000_000_000L;
-  private static final long PROPAGATION_NANOS = 5 * SECOND;
-  private static final long FAILOVER_NANOS = 20 * SECOND;
-  private static final long RECOVERY_NANOS = TrafficChecker.BOUND_SECONDS * SECOND;
+  private static final long PROPAGATION_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(TrafficChecker.BOUND_SECONDS);
 
   /** A time that is never reached. A bound can be added to it without overflow. */
   private static final long NEVER = Long.MAX_VALUE / 2;

@@ -8,6 +8,7 @@ import io.weft.simulator.gossip.CoordinatesRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +27,6 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  weft sim coordinates --hosts 50 --side 80 --seconds 300"})
 final class CoordinatesCommand implements Callable<Integer> {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int MAX_HOSTS = 1_000;
   private static final double MAX_SIDE_MILLIS = 1_000;
 
@@ -81,7 +81,7 @@ final class CoordinatesCommand implements Callable<Integer> {
 
   private Run run(long ofSeed) {
     CoordinatesRun.Outcome outcome =
-        CoordinatesRun.run(ofSeed, hosts, side, seconds * NANOS_PER_SECOND);
+        CoordinatesRun.run(ofSeed, hosts, side, TimeUnit.SECONDS.toNanos(seconds));
     return new Run(
         ofSeed, outcome.known(), ifAny(outcome.medianError()), ifAny(outcome.p90Error()));
   }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,6 @@ import picocli.CommandLine.Option;
       "  weft sim crowd --hosts 1000 --cut 300 --for 30 --seconds 90"
     })
 final class CrowdCommand implements Callable<Integer> {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int MAX_HOSTS = 10_000;
   private static final int MAX_SECONDS = 86_400;
   private static final int KILLED = 10;
@@ -101,16 +101,16 @@ final class CrowdCommand implements Callable<Integer> {
             hosts,
             killed,
             cut,
-            cutSeconds * NANOS_PER_SECOND,
-            seconds * NANOS_PER_SECOND);
+            TimeUnit.SECONDS.toNanos(cutSeconds),
+            TimeUnit.SECONDS.toNanos(seconds));
     CrowdReport picture = report == null ? null : new CrowdReport(plan);
     Progress progress = new Progress(output.err(), "virtual s");
-    long all = CrowdTrial.STRIKES_NANOS / NANOS_PER_SECOND + seconds;
+    long all = TimeUnit.NANOSECONDS.toSeconds(CrowdTrial.STRIKES_NANOS) + seconds;
     CrowdTrial.Outcome outcome =
         CrowdTrial.run(
             plan,
             picture == null ? CrowdObserver.NONE : picture,
-            now -> progress.at(now / NANOS_PER_SECOND, all, Long.MAX_VALUE, ""));
+            now -> progress.at(TimeUnit.NANOSECONDS.toSeconds(now), all, Long.MAX_VALUE, ""));
     progress.clear();
     if (report != null && picture != null) {
       Files.writeString(report, picture.html(outcome, command(killed)));

@@ -12,6 +12,7 @@ import io.weft.simulator.network.NetworkProfile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,8 +32,6 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  weft sim endpoints --loss 0,5 --seeds 1..10"})
 final class EndpointsCommand implements Callable<Integer> {
-  private static final long MILLI = 1_000_000L;
-  private static final long SECOND = 1_000_000_000L;
   private static final double HIGH = 0.9;
   private static final double HIGHER = 0.99;
   private static final double PERCENT = 100;
@@ -131,9 +130,9 @@ final class EndpointsCommand implements Callable<Integer> {
             hosts,
             GossipConfig.defaults(),
             NetworkProfile.site().withLoss(loss / PERCENT),
-            changeMillis * MILLI,
-            restartSeconds * SECOND,
-            seconds * SECOND));
+            TimeUnit.MILLISECONDS.toNanos(changeMillis),
+            TimeUnit.SECONDS.toNanos(restartSeconds),
+            TimeUnit.SECONDS.toNanos(seconds)));
   }
 
   private static Row row(double loss, List<EndpointResult> results) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +31,6 @@ import picocli.CommandLine.Option;
     },
     footer = {"", "Example:", "  weft sim rapid --faults flip-flop --presets swim,weft"})
 final class RapidCommand implements Callable<Integer> {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final double HIGH = 0.99;
 
   /** The member limit, since memory grows with the number of member pairs. */
@@ -125,7 +125,12 @@ final class RapidCommand implements Callable<Integer> {
     CutResult r =
         CutRun.of(
             new CutPlan(
-                seed.seed(), members, preset.config(), sick, fault, seconds * NANOS_PER_SECOND));
+                seed.seed(),
+                members,
+                preset.config(),
+                sick,
+                fault,
+                TimeUnit.SECONDS.toNanos(seconds)));
     return new Row(
         Experiments.title(fault),
         Experiments.title(preset),

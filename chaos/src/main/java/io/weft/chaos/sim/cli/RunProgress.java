@@ -1,10 +1,10 @@
 package io.weft.chaos.sim.cli;
 
 import io.weft.simulator.fleet.RunObserver;
+import java.util.concurrent.TimeUnit;
 
 /** Shows how much of a run's virtual time has passed. */
 record RunProgress(Progress progress, long endMillis) implements RunObserver {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   @Override
   public boolean wantsViews() {
@@ -13,7 +13,7 @@ record RunProgress(Progress progress, long endMillis) implements RunObserver {
 
   @Override
   public void passed(long atNanos) {
-    long seconds = atNanos / NANOS_PER_SECOND;
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(atNanos);
     // The time to converge after the scenario ends is unknown.
     progress.at(seconds, seconds * 1_000 < endMillis ? endMillis / 1_000 : 0, Long.MAX_VALUE, "");
   }

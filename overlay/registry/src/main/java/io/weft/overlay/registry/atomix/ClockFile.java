@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,6 @@ final class ClockFile {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-  private static final long NANOS_PER_MILLI = 1_000_000;
 
   /** Drift allowed before the file is rewritten. */
   private static final long TOLERANCE_MILLIS = 250;
@@ -71,7 +71,7 @@ final class ClockFile {
   }
 
   private void warnIfFarFromWallClock(LogClock.Reading last) {
-    long now = last.millis() + (System.nanoTime() - last.nanos()) / NANOS_PER_MILLI;
+    long now = last.millis() + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - last.nanos());
     long ahead = now - System.currentTimeMillis();
     if (Math.abs(ahead) > FAR_MILLIS) {
       LOG.warn(
@@ -101,6 +101,6 @@ final class ClockFile {
   }
 
   private static long offset(LogClock.Reading reading) {
-    return reading.millis() - reading.nanos() / NANOS_PER_MILLI;
+    return reading.millis() - TimeUnit.NANOSECONDS.toMillis(reading.nanos());
   }
 }
