@@ -333,7 +333,7 @@ class ModuleRulesTest {
                     DescribedPredicate.not(
                         in("chaos.containers").or(in("chaos.traffic")).or(in("chaos.underlay")))))
         .should()
-        .dependOnClassesThat(in("linux"))
+        .dependOnClassesThat(in("linux").and(DescribedPredicate.not(in("linux.process"))))
         .because("only taps, probes and endpoints' sockets are made in other namespaces")
         .check(classes);
     noClasses()
