@@ -46,9 +46,9 @@ final class Needs {
     }
   }
 
-  /** The program by which faults are put into a host's network. */
+  /** The programs that the chaos suite itself starts to inject faults into a host's network. */
   static void iptables() {
-    Programs.require("iptables");
+    Programs.require("iptables", "ip");
   }
 
   /** A firewall that is asked about bridged frames, as wherever a container engine runs. */
