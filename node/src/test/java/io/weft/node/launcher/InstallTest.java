@@ -188,7 +188,7 @@ final class InstallTest {
 
   /** One of that name, which ends with its input. */
   private static Process holder(String home) throws IOException {
-    String script = "exec -a $0/weft-esp-port/sleep sh -c 'echo; read line; exit 0'";
+    String script = "exec -a $0/weft-esp-port/sleep /bin/sh -c 'echo; read line; exit 0'";
     Process process = Programs.command("bash", "-c", script, home).start();
     assertThat(process.getInputStream().read()).isPositive();
     return process;
