@@ -96,17 +96,26 @@ public final class HostRestart {
   }
 
   private void restart(Supervisor supervisor) throws IOException, InterruptedException {
+    Optional<ProcessHandle> old = DirectoryLock.holder(config.files().directory());
+    Runnable endStandby = () -> {};
     try {
-      StandbyKeeper.startStandby(config.settings().socket());
+      endStandby = StandbyKeeper.startStandby(config.settings().socket());
     } catch (IOException | RuntimeException e) { // a broken host must still be restartable
       notes.accept("warning: names may not resolve during the restart: " + e.getMessage());
     }
-    if (supervisor instanceof Systemd) {
-      Systemd.restart();
-    } else {
-      HostDown.stopAgent(config.files());
-      supervisor.start(config);
-      awaitStart(supervisor);
+    try {
+      if (supervisor instanceof Systemd) {
+        Systemd.restart();
+      } else {
+        HostDown.stopAgent(config.files());
+        supervisor.start(config);
+        awaitStart(supervisor);
+      }
+    } catch (IOException | RuntimeException e) {
+      if (old.filter(ProcessHandle::isAlive).isPresent()) {
+        endStandby.run(); // its frozen names would hide the agent's
+      }
+      throw e;
     }
   }
 

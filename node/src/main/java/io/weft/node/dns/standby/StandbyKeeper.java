@@ -75,13 +75,20 @@ public final class StandbyKeeper implements AutoCloseable {
   /**
    * Starts this build's standby for a running agent, if that has DNS clients. After an upgrade, the
    * agent cannot start its own, because its jars are gone.
+   *
+   * @return ends that standby
    */
-  public static void startStandby(Path socket) throws IOException {
+  public static Runnable startStandby(Path socket) throws IOException {
     SnapshotFile file = new SnapshotFile(socket);
     Optional<String> token = file.token();
-    if (token.isPresent() && !new Watcher(file, token.get(), List.of()).trigger(EARLY_START)) {
+    if (token.isEmpty()) {
+      return () -> {};
+    }
+    Watcher watcher = new Watcher(file, token.get(), List.of());
+    if (!watcher.trigger(EARLY_START)) {
       throw new IOException("the standby resolver did not start; see " + file.log());
     }
+    return watcher::kill;
   }
 
   private void schedule() {

@@ -53,12 +53,18 @@ public final class StandbyMain {
         .start(
             () ->
                 Arrays.stream(arguments).skip(2).map(Integer::valueOf).forEach(Descriptors::close));
+    int polls = 0;
     int running = 0;
     while (file.token().equals(token)) {
       Thread.sleep(POLL);
       running = NamespaceClaim.isHeld(NamespaceClaim.AGENT) ? running + 1 : 0;
+      polls++;
       if (running == OTHER_AGENT_POLLS) {
-        file.delete();
+        // If an agent has run throughout, its restart was abandoned, and it still needs the file.
+        if (running < polls) {
+          file.delete();
+        }
+        break;
       }
     }
     service.drain();

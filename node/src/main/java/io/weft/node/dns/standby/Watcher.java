@@ -83,8 +83,12 @@ final class Watcher {
     return true;
   }
 
-  void cancel() {
+  void kill() {
     process.destroyForcibly();
+  }
+
+  void cancel() {
+    kill();
     Descriptors.close(pipe);
   }
 }
