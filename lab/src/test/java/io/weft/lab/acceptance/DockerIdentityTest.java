@@ -224,7 +224,6 @@ final class DockerIdentityTest {
     awaitOutput(worker, keys, "0");
   }
 
-  /** In a partition, {@code weft restart} would wait 45 s for the other host's names. */
   private static void crashAndRestart(Host host) {
     host.sh(
         """

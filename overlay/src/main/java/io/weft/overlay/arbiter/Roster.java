@@ -79,7 +79,7 @@ public record Roster(
     }
   }
 
-  /** An entry overrides the lists, because older agents write only entries. */
+  /** An entry overrides the lists. */
   public Roster {
     hosts = Collections.unmodifiableSortedMap(new TreeMap<>(hosts));
     lost = lost.stream().filter(Predicate.not(hosts.keySet()::contains)).toList();

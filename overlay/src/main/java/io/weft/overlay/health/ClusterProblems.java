@@ -168,9 +168,7 @@ public final class ClusterProblems {
     if (wantsSecondCopy(view)) {
       return "start, join or promote another admin, which then receives a copy";
     }
-    return view.voterPolicy().pinned().isEmpty()
-        ? "upgrade all hosts to feature level 3, which keeps a standby copy, or use three voters"
-        : "pin three voters, or run 'weft voters auto' to allow a standby copy";
+    return "pin three voters, or run 'weft voters auto' to allow a standby copy";
   }
 
   /** A list short enough for one line. */

@@ -19,7 +19,7 @@ public final class EndpointWriter {
     this.gossip = gossip;
   }
 
-  /** Adds or replaces an endpoint. Only hosts at feature level 2 understand shared labels. */
+  /** Adds or replaces an endpoint. */
   public void publish(EndpointRecord endpoint) {
     String former = labelSetOf.remove(endpoint.id());
     byte[] value =

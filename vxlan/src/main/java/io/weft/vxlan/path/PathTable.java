@@ -4,7 +4,6 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ffi.SocketAddresses;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.nftables.Field;
-import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
@@ -79,8 +78,7 @@ final class PathTable {
   PathTable(Nftables nftables, InetSocketAddress esp, int vxlanPort) {
     this.nftables = nftables;
     reconciler = new TableReconciler(nftables, Table.inet(NAME));
-    // 0.1.0 has no 'weft down' to remove this table, which would misdirect tunnels until a reboot.
-    LinuxNftables.remove(Table.inet("weft-roaming"));
+
     this.esp = esp;
     this.vxlanPort = vxlanPort;
   }

@@ -90,7 +90,7 @@ final class BridgePorts implements AutoCloseable {
 
   /**
    * Moves the bridges' entries to the VXLAN devices, which outlive this process. A successor thus
-   * needs to know nothing about ports, and may be an older release or have other queues.
+   * needs to know nothing about ports, and may have other queues.
    */
   void divert() {
     for (String name : byName.keySet()) {

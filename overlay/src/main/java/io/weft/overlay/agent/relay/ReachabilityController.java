@@ -236,7 +236,7 @@ public final class ReachabilityController implements Controller {
           Problem.warn(
               "gateway-inactive",
               "this host has the label region-gateway, but does not act as a gateway",
-              "a gateway needs region-gateway=true, a region label, relay.enabled and feature level 2"));
+              "a gateway needs region-gateway=true, a region label and relay.enabled"));
     }
     if (context.options.driver() == DriverKind.CLEAR && !routing.gateways().isEmpty()) {
       report.accept(

@@ -126,7 +126,7 @@ public final class UpgradeController implements Controller {
               "registry-outdated",
               "the registry is at feature level %d, and takes no change until a leader raises it to %d"
                   .formatted(view.featureLevel(), FeatureLevel.OLDEST),
-              "start this release on a quorum of the voters"));
+              "run this release on every voter, and keep a quorum of them up"));
     }
   }
 

@@ -53,9 +53,7 @@ public final class PolicyOracle {
         .map(port -> new PortRange(range.protocol(), port, port));
   }
 
-  /**
-   * The step as a client submits it. Egress without domains is a NetworkPolicy, for older hosts.
-   */
+  /** The step as a client submits it. Egress without domains is a NetworkPolicy. */
   public static Policy toPolicy(FeatureWork.ApplyPolicy step) {
     Map<PolicyDirection, List<Policy.Rule>> directions = new TreeMap<>();
     for (PolicyDirection direction : PolicyDirection.values()) {

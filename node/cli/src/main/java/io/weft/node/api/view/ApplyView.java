@@ -6,9 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes that applying a manifest made, or would make.
  *
- * @param unmanaged the resources on its networks that stay without an owner, as "KIND NAME"; null
- *     before 0.4.0
- * @param effects what the declared resources match; null before 0.6.0
+ * @param unmanaged the resources on its networks that stay without an owner, as "KIND NAME"
+ * @param effects what the declared resources match
  */
 public record ApplyView(
     List<ResourceChange> changes,
