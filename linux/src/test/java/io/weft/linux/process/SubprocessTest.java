@@ -3,6 +3,7 @@ package io.weft.linux.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.weft.testing.Programs;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class SubprocessTest {
 
   @Test
   void endlessOutputStopsAtTheLimit() throws IOException {
-    var endless = new ProcessBuilder("cat", "/dev/zero").redirectErrorStream(true);
+    var endless = Programs.command("cat", "/dev/zero").redirectErrorStream(true);
     assertThat(Subprocess.run(endless, PATIENT, 5).output()).isEqualTo("\0".repeat(5));
   }
 
