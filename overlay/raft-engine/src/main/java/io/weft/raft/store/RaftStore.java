@@ -113,39 +113,17 @@ public final class RaftStore implements AutoCloseable {
   }
 
   /**
-   * Writes a new store from migrated data, or with only a vote. The vote is written last, so an
-   * interrupted call can be repeated.
-   *
-   * @param termBefore the term preceding the first entry
+   * Replaces the store with one that has only this vote. The vote is written last, so an interrupted
+   * call can be repeated.
    */
-  public static void write(
-      Disk disk,
-      int segmentBytes,
-      Vote vote,
-      byte @Nullable [] members,
-      @Nullable StateSnapshot snapshot,
-      long termBefore,
-      List<Entry> entries)
-      throws IOException {
+  public static void create(Disk disk, int segmentBytes, Vote vote) throws IOException {
     for (String name : disk.list()) {
       if (List.of(MEMBERS, SNAPSHOT, SafeMark.NAME).contains(name) || Segment.isSegment(name)) {
         disk.delete(name);
       }
     }
     disk.sync();
-    if (members != null) {
-      Sealed.write(disk, MEMBERS, members);
-    }
-    if (snapshot != null) {
-      Sealed.write(disk, SNAPSHOT, snapshot.encode());
-    }
     try (EntryLog log = EntryLog.open(disk, segmentBytes)) {
-      if (!entries.isEmpty() && entries.getFirst().index() > 1) {
-        log.beginAfter(entries.getFirst().index() - 1, termBefore);
-      }
-      for (Entry entry : entries) {
-        log.append(entry.term(), entry.content());
-      }
       log.sync();
     }
     replaceVote(disk, vote);

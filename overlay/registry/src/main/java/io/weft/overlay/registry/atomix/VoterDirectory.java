@@ -60,7 +60,6 @@ final class VoterDirectory {
       return Optional.of(disk.describe(StateFile.NAME) + " is damaged");
     }
     try {
-      AtomixFiles.migrate(disk, config.segmentBytes());
       if (stage == StateFile.Stage.VOTER && !RaftStore.exists(disk)) {
         return Optional.of(disk.describe("vote") + " is missing");
       }
@@ -104,7 +103,7 @@ final class VoterDirectory {
   void beginJoin(List<NodeId> voters) {
     wipeLog();
     try {
-      RaftStore.write(disk, config.segmentBytes(), vote(), null, null, 0, List.of());
+      RaftStore.create(disk, config.segmentBytes(), vote());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create a log in " + config.directory(), e);
     }
