@@ -1,0 +1,81 @@
+package io.weft.lab.acceptance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The files that {@code testing/releases/record} saved from one release. */
+record StoredRelease(Path directory) {
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final Path ROOT = Path.of("../testing/releases").toAbsolutePath().normalize();
+
+  /**
+   * A request to the API, and the release's response.
+   *
+   * @param body a JSON null for a GET request
+   */
+  record Listing(
+      String group, List<Integer> hosts, String route, JsonNode body, JsonNode response) {}
+
+  static List<StoredRelease> all() throws IOException {
+    try (Stream<Path> files = Files.list(ROOT)) {
+      return files.filter(Files::isDirectory).sorted().map(StoredRelease::new).toList();
+    }
+  }
+
+  Path data() {
+    return directory.resolve("data.tar.xz");
+  }
+
+  Path backup() {
+    return directory.resolve("registry.backup");
+  }
+
+  List<Listing> listings(String... groups) throws IOException {
+    return JSON
+        .readerFor(Listing.class)
+        .<Listing>readValues(Files.readString(directory.resolve("listings.jsonl")))
+        .readAll()
+        .stream()
+        .filter(listing -> List.of(groups).contains(listing.group()))
+        .toList();
+  }
+
+  /**
+   * Describes where a response differs from the release's. It may have further keys, since later
+   * releases add them, but no further elements.
+   */
+  static List<String> differences(String path, JsonNode released, JsonNode now) {
+    List<String> found = new ArrayList<>();
+    if (released.isObject() && now.isObject() && (now.isEmpty() || !released.isEmpty())) {
+      released.forEachEntry(
+          (key, value) -> found.addAll(differences(path + "." + key, value, now.path(key))));
+    } else if (released.isArray() && now.isArray() && released.size() == now.size()) {
+      for (int i = 0; i < released.size(); i++) {
+        found.addAll(differences(path + "[" + i + "]", released.get(i), now.get(i)));
+      }
+    } else if (!sameValue(released, now)) {
+      found.add(
+          "%s was %s, and is %s".formatted(path, released, now.isMissingNode() ? "absent" : now));
+    }
+    return found;
+  }
+
+  /** The recording's jq writes 100.0 as 100. */
+  private static boolean sameValue(JsonNode released, JsonNode now) {
+    return (released.isNumber() && now.isNumber())
+        ? released.decimalValue().compareTo(now.decimalValue()) == 0
+        : released.equals(now);
+  }
+
+  @Override
+  public String toString() {
+    return directory.getFileName().toString();
+  }
+}

@@ -1,0 +1,229 @@
+package io.weft.lab.acceptance;
+
+import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.weft.lab.Lab;
+import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.lab.acceptance.StoredRelease.Listing;
+import io.weft.overlay.registry.state.FeatureLevel;
+import io.weft.testing.Prerequisite;
+import io.weft.testing.Programs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Starts this build's agents on the data directories and backups of every release.
+ *
+ * <p>Certificates, tokens and quarantines in those files expire, so the agents' clocks show an hour
+ * after the release stopped, whatever today's date is.
+ */
+@Tag("ci")
+@ParameterizedClass(name = "{0}")
+@MethodSource("io.weft.lab.acceptance.StoredRelease#all")
+final class StoredReleasesTest {
+  private static final Duration DOWNTIME = Duration.ofHours(1);
+  private static final String UNPACKED = "/run/stored";
+
+  /** A restore drops all tokens and chooses the voters again, whichever release took the backup. */
+  private static final Set<String> RESET_BY_A_RESTORE = Set.of("tokens", "voters");
+
+  @Parameter private StoredRelease release;
+  private DockerHosts hosts;
+  private String weft;
+
+  @AfterEach
+  void removeHosts() {
+    if (hosts != null) {
+      hosts.close();
+    }
+  }
+
+  @Test
+  void aClusterLosesNothingInAFullStopAndItsBackupRestores() throws Exception {
+    createHosts(5);
+    List<Integer> cluster = List.of(1, 2, 3, 4);
+    cluster.forEach(host -> install(host, "h" + host));
+    start(cluster);
+    List<Listing> listings = release.listings("registry", "hosts");
+    assertListings(listings, cluster);
+    assertStoredPolicyIsEnforced();
+
+    // The join needs the stored token and the CA key, and the restore must undo both changes.
+    hosts.host(1).sh("weft network create later");
+    hosts.host(5).sh(weft + " join 192.0.2.2 --token-file " + UNPACKED + "/join-token");
+    hosts.host(1).stopAgent();
+    hosts.host(1).sh(weft + " registry restore --yes " + release.backup());
+    start(List.of(1));
+    assertListings(
+        listings.stream().filter(each -> !RESET_BY_A_RESTORE.contains(each.route())).toList(),
+        cluster);
+    assertThat(request(1, "tokens", "").required("tokens")).isEmpty();
+    cluster.forEach(this::awaitCurrentLevel);
+    assertStoredPolicyIsEnforced();
+    cluster.forEach(host -> assertAuditLogContinues(host, "h" + host));
+    assertNothingWasDamaged(cluster);
+  }
+
+  /** A replica skips the entries that it has, so only a voter without one shows their effect. */
+  @Test
+  void theRaftSnapshotAndLogReplayToTheSameRegistry() throws Exception {
+    createHosts(2);
+    List<Integer> voters = List.of(1, 2);
+    for (int host : voters) {
+      install(host, "h" + host);
+      hosts.host(host).sh("cd /var/lib/weft; test -s raft/snapshot; rm -f registry registry.tail");
+    }
+    voters.forEach(this::spawnAgent);
+    assertListings(release.listings("registry"), voters);
+    assertNothingWasDamaged(voters);
+  }
+
+  @Test
+  void aRecoveredVoterOpensAfterACrash() throws Exception {
+    createHosts(1);
+    install(1, "recovered");
+    spawnAgent(1);
+    assertListings(release.listings("recovered"), List.of(1));
+    // The registry takes writes although the other hosts, which have the old build, are down.
+    eventually(() -> hosts.host(1).sh("weft network create later --subnet 10.71.0.0/16"));
+    assertAuditLogContinues(1, "recovered");
+    assertNothingWasDamaged(List.of(1));
+  }
+
+  private void createHosts(int count) throws IOException {
+    Programs.require("tar", "xz", "ping");
+    Prerequisite.TOOLS.require(Lab.canHaveClocks(), "install libfaketime");
+    hosts = DockerHosts.create("stored-" + release, count);
+    for (int host = 1; host <= count; host++) {
+      // libfaketime names its shared memory by process ID, which each host counts separately.
+      hosts
+          .host(host)
+          .sh(
+              "mount -t tmpfs shm /dev/shm; mkdir %s; tar -xf %s -C %1$s"
+                  .formatted(UNPACKED, release.data()));
+    }
+    Instant stopped =
+        Instant.ofEpochSecond(Long.parseLong(hosts.host(1).sh("cat " + UNPACKED + "/stopped-at")));
+    weft =
+        ("env LD_PRELOAD=$(ls /usr/lib/*/faketime/libfaketimeMT.so.1) FAKETIME=%+d NO_FAKE_STAT=1"
+                + " FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 weft")
+            .formatted(Duration.between(Instant.now(), stopped.plus(DOWNTIME)).toSeconds());
+  }
+
+  /** Gives a host a stored directory, and the interfaces that 'weft down' leaves to endpoints. */
+  private void install(int host, String directory) {
+    hosts
+        .host(host)
+        .sh("cd %s; cp -a %s /var/lib/weft; sh -e h%d.sh".formatted(UNPACKED, directory, host));
+  }
+
+  private void start(List<Integer> numbers) {
+    numbers.forEach(this::spawnAgent);
+    numbers.forEach(this::awaitCurrentLevel);
+  }
+
+  private void spawnAgent(int host) {
+    hosts.host(host).spawn("agent", weft + " agent");
+  }
+
+  private void awaitCurrentLevel(int host) {
+    eventually(
+        () ->
+            assertThat(request(host, "status", "").path("featureLevel").asInt())
+                .as("the feature level of h%d", host)
+                .isEqualTo(FeatureLevel.SUPPORTED));
+  }
+
+  private void assertListings(List<Listing> listings, List<Integer> running) {
+    assertThat(listings).isNotEmpty();
+    for (Listing listing : listings) {
+      String body = listing.body().isNull() ? "" : listing.body().toString();
+      for (int host : listing.hosts().stream().filter(running::contains).toList()) {
+        eventually(
+            () ->
+                assertThat(
+                        StoredRelease.differences(
+                            "h%d: %s".formatted(host, listing.route()),
+                            listing.response(),
+                            recordedPart(listing.route(), request(host, listing.route(), body))))
+                    .isEmpty());
+      }
+    }
+  }
+
+  /** Drops the elements that the recording left out. */
+  private static JsonNode recordedPart(String route, JsonNode response) {
+    if (route.equals("members") && response.path("members") instanceof ArrayNode members) {
+      members.removeIf(member -> !member.path("state").asText().equals("alive"));
+    } else if (response.at("/entries/0/changes") instanceof ArrayNode changes) {
+      changes.removeIf(change -> !change.hasNonNull("host"));
+    }
+    return response;
+  }
+
+  /**
+   * The client on host 3 reaches host 2, where a policy admits only web servers to the database.
+   */
+  private void assertStoredPolicyIsEnforced() {
+    String ping = "ip netns exec %s ping -c 1 -W 1 %s";
+    String db = address("db");
+    eventually(() -> hosts.host(1).sh(ping.formatted("web", db)));
+    eventually(() -> hosts.host(3).sh(ping.formatted("client", address("canary"))));
+    assertThat(hosts.host(3).succeeds(ping.formatted("client", db))).isFalse();
+  }
+
+  private String address(String endpoint) {
+    return hosts.host(1).client().endpoints().endpoints().stream()
+        .filter(each -> each.name().equals(endpoint))
+        .findFirst()
+        .orElseThrow()
+        .ip();
+  }
+
+  private void assertAuditLogContinues(int number, String directory) {
+    Host host = hosts.host(number);
+    String stored = host.sh("cat %s/%s/audit.log".formatted(UNPACKED, directory));
+    eventually(
+        () -> {
+          String log = host.sh("weft audit verify >&2; cat /var/lib/weft/audit.log");
+          assertThat(log.startsWith(stored + "\n")).as("the stored entries come first").isTrue();
+        });
+  }
+
+  private void assertNothingWasDamaged(List<Integer> numbers) throws IOException {
+    for (int host : numbers) {
+      assertThat(hosts.host(host).path("/var/lib/weft/damaged")).doesNotExist();
+      assertThat(hosts.host(host).log("agent").lines())
+          .noneMatch(line -> line.matches(".*(ERROR|damaged|diverged|lease-conflict|given-up).*"));
+    }
+  }
+
+  /** Sends a GET request, or a POST request if there is a body. */
+  private JsonNode request(int number, String route, String body) {
+    Host host = hosts.host(number);
+    String curl = "curl -sS --unix-socket /run/weft/weft.sock http://localhost/v1/" + route;
+    try {
+      if (!body.isEmpty()) {
+        Files.writeString(host.path("/run/request.json"), body);
+        curl += " --json @/run/request.json";
+      }
+      return StoredRelease.JSON.readTree(host.sh(curl));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
