@@ -25,21 +25,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs each {@link ParityProbe} on a Docker bridge, on a release, on this build after an upgrade,
- * and on a new network. {@link ParityCheck} compares the observations.
+ * Runs each {@link ParityProbe} on a Docker bridge, on the last release, on this build after an
+ * upgrade, and on a new network. {@link ParityCheck} compares the observations.
  *
  * <p>The properties {@code parity.probes} and {@code parity.setups} select by name, with commas.
  */
 final class DockerParityTest {
-  private static final Release LAST = new Release("0.5.0", "WEFT_RELEASED");
-  private static final Release FOURTH = new Release("0.4.0", "WEFT_FOURTH_RELEASE");
+  private static final String LAST = "0.6.0";
 
   /** A probe that does not show what it should runs again, since the machine may be busy. */
   private static final List<Integer> TIMEOUTS_SECONDS = List.of(4, 5, 10, 20);
 
   private static final int CONFIRMATION_SECONDS = 6;
-
-  private record Release(String version, String variable) {}
 
   private interface Check extends BiFunction<ParityProbe, String, Optional<String>> {}
 
@@ -52,7 +49,7 @@ final class DockerParityTest {
   @Tag("ci")
   void subset() throws IOException {
     probes = probes().stream().filter(ParityProbe::inCi).toList();
-    compare(ParitySetUp.NAT.and(ParitySetUp.ROUTING), LAST, false);
+    compare(ParitySetUp.NAT.and(ParitySetUp.ROUTING), false);
   }
 
   @ParameterizedTest
@@ -65,24 +62,15 @@ final class DockerParityTest {
             Files.exists(Path.of(System.getenv().getOrDefault("HOST_SOFTWARE", ""), "complete")),
             "run testing/host-software/fetch DIR and set HOST_SOFTWARE=DIR");
     probes = probes();
-    // Where 0.5.0's gateway bypassed a host's rules, a kept network must change to follow them.
-    compare(each, LAST, each.isPlain());
+    // A kept network needs two more passes of all probes, so only the plain set-up has one.
+    compare(each, each.isPlain());
   }
 
-  @Test
-  @Tag("slow")
-  void fromTheFourthRelease() throws IOException {
-    Programs.require("traefik", "prometheus");
-    probes = probes();
-    compare(ParitySetUp.NAT.and(ParitySetUp.ROUTING), FOURTH, true);
-  }
-
-  private void compare(ParitySetUp chosen, Release release, boolean withKeptNetwork)
-      throws IOException {
+  private void compare(ParitySetUp chosen, boolean withKeptNetwork) throws IOException {
     Programs.require("dnsmasq", "dig", "ping", "ethtool", "python3");
-    String launcher = System.getenv().getOrDefault(release.variable(), "");
+    String launcher = System.getenv().getOrDefault("WEFT_RELEASED", "");
     new Prerequisite("released")
-        .require(!launcher.isEmpty(), "set " + release.variable() + " to that release's launcher");
+        .require(!launcher.isEmpty(), "set WEFT_RELEASED to the output of .ci/build-release");
     setUp = chosen;
     List<Stack> old = withKeptNetwork ? List.of(Stack.OLD, Stack.KEPT) : List.of(Stack.OLD);
     try (ParityHosts started = new ParityHosts(setUp)) {
@@ -101,8 +89,7 @@ final class DockerParityTest {
 
       old.forEach(hosts::up);
       hosts.applyRules();
-      Map<String, String> released =
-          require(release.version(), Stack.OLD, (p, v) -> check.release(p, v, release.version()));
+      Map<String, String> released = require(LAST, Stack.OLD, (p, v) -> check.release(p, v, LAST));
       if (withKeptNetwork) {
         // These become the reference for the kept network, so a busy machine must not cause them.
         List<ParityProbe> silent =
@@ -114,7 +101,7 @@ final class DockerParityTest {
       for (ParityProbe probe : probes) {
         check
             .sameAsBridge(probe, released.get(probe.name()))
-            .ifPresent(note -> System.out.println(describe(release.version(), probe, note)));
+            .ifPresent(note -> System.out.println(describe(LAST, probe, note)));
       }
 
       hosts.upgrade();
@@ -127,7 +114,7 @@ final class DockerParityTest {
       if (withKeptNetwork) {
         Check unchanged = (p, v) -> check.keptNetwork(p, v, released.get(p.name()));
         together(
-            () -> require("a network kept from " + release.version(), Stack.KEPT, unchanged),
+            () -> require("a network kept from " + LAST, Stack.KEPT, unchanged),
             () -> require("a bridge beside Weft", Stack.BRIDGE, check::sameAsBridge));
       }
     }

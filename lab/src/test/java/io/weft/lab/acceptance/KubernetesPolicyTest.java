@@ -9,7 +9,6 @@ import static io.weft.lab.acceptance.KubernetesCluster.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.testing.Prerequisite;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,14 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/**
- * NetworkPolicy through an upgrade, outages and 2,500 tenants. Each test builds on those before it.
- */
+/** NetworkPolicy through outages and 2,500 tenants. Each test builds on those before it. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KubernetesPolicyTest {
-  private static final String RELEASED = System.getenv().getOrDefault("WEFT_SECOND_RELEASE", "");
   private static final String API =
       "curl -sf --unix-socket /run/weft/weft.sock http://localhost/v1/";
   private static final String AGENT_PID =
@@ -45,36 +41,19 @@ class KubernetesPolicyTest {
   private String web;
 
   @BeforeAll
-  void startTheReleasedAgents() throws Exception {
-    new Prerequisite("released")
-        .require(!RELEASED.isEmpty(), "set WEFT_SECOND_RELEASE to the launcher of 0.2.0");
+  void startCluster() throws Exception {
     cluster = new KubernetesCluster("kubernetes-policy");
     cluster.start("iptables");
     cluster.sh(
         "helm install weft %s/helm/weft --set nodeSelector.agent=new,policy.matchNodeAddresses=true,network.subnet=10.244.0.0/16"
             .formatted(PACKAGING));
     cluster.sh("kubectl config set-context --current --namespace default");
-    startReleased(1);
-    startReleased(2);
+    startAgent(1);
+    startAgent(2);
+    cluster.sh("kubectl wait --for condition=Ready --timeout 150s node h1 h2");
     cluster.deployWorkload();
     node = cluster.host(2);
     web = cluster.ip("web");
-  }
-
-  /** Outside a pod, which saves building the release's image. */
-  private void startReleased(int number) {
-    Host host = cluster.host(number);
-    host.sh("cp /usr/lib/cni/{loopback,portmap} /opt/cni/bin"); // 0.2.0 supplies neither
-    host.sh(
-        "mkdir -p /run/old/{bin,lib} /etc/cni/net.d; cp -r %s/node/src/main/packaging/lib/cni /run/old/lib; kubectl config view --raw >/run/old/config"
-            .formatted(Path.of(RELEASED).getParent()));
-    host.spawn(
-        "released",
-        ("env -i KUBECONFIG=/run/old/config KUBERNETES_SERVICE_HOST=192.0.2.254 PATH=/usr/sbin:/usr/bin WEFT_DOCKER_ENABLED=false"
-                + " _JAVA_OPTIONS='-Dweft.home=/run/old/bin -XX:TieredStopAtLevel=1' JAVA_HOME=%s"
-                + " %s kubernetes --node h%d --network kubernetes --subnet 10.244.0.0/16 --host-root /")
-            .formatted(System.getProperty("java.home"), RELEASED, number));
-    cluster.sh("kubectl wait --for condition=Ready --timeout 150s node h" + number);
   }
 
   @AfterAll
@@ -86,19 +65,13 @@ class KubernetesPolicyTest {
 
   @Test
   @Order(1)
-  void anUpgradeOpensNothingAndOlderNodesStillGetChanges() {
+  void aChangeOpensNothingElseAndOnlyKubernetesRemovesAPolicy() {
     admitToWeb(FROM_FAR);
     cluster.await(dropped("near", web));
     startDeniedPing();
-    cluster.host(1).kill("released");
-    startAgent(1);
     cluster.await(fetch("far", web));
     admitToWeb("");
     cluster.await(dropped("far", web));
-    node.kill("released");
-    node.sh("rm -f /tmp/weft-started");
-    startAgent(2);
-    await(node, "grep -h 'policy-removed.*k8s_default_web' /var/log/containers/weft-*");
     admitToWeb(FROM_FAR);
     cluster.await(fetch("far", web));
     assertPingWasDenied();

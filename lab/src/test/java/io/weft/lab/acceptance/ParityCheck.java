@@ -61,7 +61,6 @@ final class ParityCheck {
   Optional<String> keptNetwork(ParityProbe probe, String value, String released) {
     return unless(
         value.equals(released)
-            || value.equals(ParityDifference.AFTER_UPGRADE.get(probe.name()))
             || sameAsBridge(probe, value).isEmpty()
             || newNetwork(probe, value).isEmpty(),
         "shows '%s', but showed '%s' before the upgrade".formatted(value, released));
@@ -76,10 +75,8 @@ final class ParityCheck {
     if (sameAsBridge(probe, value).isEmpty()) {
       return unless(named, "agrees with a bridge, so the listed difference is a regression");
     }
-    // Under some firewall rules, 0.5.0 gives a container two interfaces instead of one.
     return unless(
-        !named || !setUp.isPlain(),
-        "shows '%s', but the list says that it agreed with a bridge".formatted(value));
+        !named, "shows '%s', but the list says that it agreed with a bridge".formatted(value));
   }
 
   /** Where a set-up changes a probe, Weft must follow it, so no entry applies. */

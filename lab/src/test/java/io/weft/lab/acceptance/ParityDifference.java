@@ -4,7 +4,6 @@ import static io.weft.lab.acceptance.ParityProbe.NO_RESPONSE;
 import static java.util.stream.Collectors.joining;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -24,18 +23,18 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
           difference(
               "A container has a second interface, `eth1`, which carries the default route unless another network has a gateway. `docker inspect` shows no gateway",
               "Outside traffic uses Docker's own `docker_gwbridge`, so that the host's rules for Docker apply",
-              shows("interfaces", "eth0; eth1", "0.5.0"),
+              shows("interfaces", "eth0; eth1"),
               shows("default-route", "different"),
-              shows("default-route-with-macvlan", "different", "0.5.0"),
-              shows("inspect-gateway", "different", "0.5.0")),
+              shows("default-route-with-macvlan", "different"),
+              shows("inspect-gateway", "different")),
           difference(
               "A container with `NET_ADMIN` sees its Weft address on `eth1` too",
               "VPN clients and nested engines need an address on the default route's interface",
-              shows("addresses-with-net-admin", "eth0 <admin>; eth1 <admin>", "0.5.0")),
+              shows("addresses-with-net-admin", "eth0 <admin>; eth1 <admin>")),
           difference(
               "A server on the host sees an address of `docker_gwbridge`, not the container's Weft address",
               "The host's allow lists for Docker's address pool must keep matching",
-              shows("host-sees", "h1 saw <Docker pool>", "0.5.0")),
+              shows("host-sees", "h1 saw <Docker pool>")),
           difference(
               "The host reaches a container's Weft address only after [`weft expose`](host-access.md)",
               "Access is opt-in, because it covers the network's containers on every host",
@@ -58,13 +57,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
           difference(
               "The upstream DNS server does not receive a query's EDNS cookie and TCP keepalive options",
               "They describe the connection to the next server, which is Weft's resolver",
-              shows("upstream-hop-by-hop-options", "none", "0.4.0")));
-
-  /**
-   * What an upgrade changes on a network that it keeps. The host reaches its own containers there,
-   * as on a bridge, but from its gateway's Weft address.
-   */
-  static final Map<String, String> AFTER_UPGRADE = Map.of("from-host", "app saw <Weft pool>");
+              shows("upstream-hop-by-hop-options", "none")));
 
   static String markdown() {
     return ALL.stream()

@@ -4,11 +4,8 @@ import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static io.weft.lab.acceptance.VerifyRig.failures;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.lab.Families;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.lab.acceptance.VerifyRig.Run;
-import io.weft.node.lifecycle.AgentProgram;
-import io.weft.testing.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -16,7 +13,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code weft verify} on a confined Docker host, and during an upgrade. */
+/** {@code weft verify} on a confined Docker host. */
 @Tag("slow")
 final class VerifyHostsTest {
   @Test
@@ -56,30 +53,5 @@ final class VerifyHostsTest {
           .filteredOn(line -> line.matches(".*(WARN|ERROR).*"))
           .noneMatch(line -> line.matches(".*(verify|service|dns|policy|endpoint).*"));
     }
-  }
-
-  @Test
-  void anOlderPeerIsNamedAndAnUpgradeCanBeVerifiedBeforeTheLevelRises() throws Exception {
-    String launcher = System.getenv().getOrDefault("WEFT_SECOND_RELEASE", "");
-    new Prerequisite("released")
-        .require(!launcher.isEmpty(), "set WEFT_SECOND_RELEASE to the launcher of 0.2.0");
-    try (AcceptanceLab lab =
-        AcceptanceLab.up(2, Families.DUAL, AgentProgram.ofLauncher(Path.of(launcher)))) {
-      VerifyRig rig = new VerifyRig(lab);
-      assertThat(rig.weft(1, "verify")).hasLineCount(1).contains("older release");
-      upgrade(lab, 1);
-      assertThat(rig.weft(1, "verify host1"))
-          .contains("host2 runs an older release", "upgrade Weft on host2", "not created");
-      assertThat(lab.client(2).events(0).events())
-          .noneMatch(event -> event.subject().contains("verify"));
-      upgrade(lab, 2);
-      assertThat(rig.weft(0, "verify")).contains("policy-deny       4 passed");
-    }
-  }
-
-  private static void upgrade(AcceptanceLab lab, int host) throws Exception {
-    lab.lab().terminate(host);
-    lab.lab().withMaxFeatureLevel(2).start(host);
-    lab.untilAllAlive();
   }
 }

@@ -5,117 +5,129 @@ import static io.weft.lab.acceptance.DockerChecks.eventually;
 import static io.weft.lab.acceptance.DockerChecks.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.lab.PingLoop;
 import io.weft.lab.acceptance.DockerHosts.Host;
-import io.weft.node.api.view.TokenRequest;
+import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.testing.Prerequisite;
+import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades a released cluster host by host. Containers on hosts 1 and 2 talk through a service and
- * a policy, over a tunnel that host 3 relays.
+ * Upgrades a cluster of the last release host by host. Containers on hosts 1 and 2 talk through a
+ * service and a policy, over a tunnel that host 3 relays. Host 4 is left behind.
  */
+@Tag("ci")
 final class WorkloadUpgradeTest {
-  private static final String SWITCH = "weft network update blue --docker-interfaces hidden";
-  private static final String COUNT_INTERFACES =
-      "docker run --rm --network blue busybox grep -c eth /proc/net/dev";
-  private static final String COUNT_ADDRESSES =
-      "docker run --rm --network blue busybox sh -c 'sleep 2; ip -4 -o address | grep -c eth'";
-
-  private String released;
+  private final String released = System.getenv().getOrDefault("WEFT_RELEASED", "");
   private Host client;
   private Host server;
   private Host relay;
+  private Host straggler;
   private List<Host> all;
 
   @Test
-  @Tag("ci")
-  void fromTheLastRelease() throws Exception {
-    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_RELEASED", 5);
-  }
-
-  @Test
-  @Tag("slow")
-  void fromTheFourthRelease() throws Exception {
-    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_FOURTH_RELEASE", 4);
-  }
-
-  @Test
-  @Tag("slow")
-  void fromTheThirdRelease() throws Exception {
-    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_THIRD_RELEASE", 3);
-  }
-
-  @Test
-  @Tag("slow")
-  void fromTheSecondRelease() throws Exception {
-    assertConnectionAndPolicySurviveUpgradeAndRollback("WEFT_SECOND_RELEASE", 2);
-  }
-
-  private void assertConnectionAndPolicySurviveUpgradeAndRollback(String variable, int level)
-      throws Exception {
-    released = System.getenv().getOrDefault(variable, "");
+  void aConnectionAndAPolicySurviveUpgradeAndRollback() throws Exception {
     new Prerequisite("released")
-        .require(!released.isEmpty(), "set " + variable + " to that release's launcher");
-    try (DockerHosts hosts = DockerHosts.create("upgrade", 3)) {
+        .require(!released.isEmpty(), "set WEFT_RELEASED to the output of .ci/build-release");
+    try (DockerHosts hosts = DockerHosts.create("upgrade", 4)) {
       client = hosts.host(1);
       server = hosts.host(2);
       relay = hosts.host(3);
+      straggler = hosts.host(4);
       all = List.of(relay, client, server);
       startReleasedCluster();
       startWorkload();
       relay.sh(released + " registry backup /var/lib/released.backup");
+      joinTheStraggler();
 
-      restart(server, "weft");
-      DockerChecks.serve(server, "mixed", "--network blue");
-      restart(server, released);
-      awaitOutput(client, fetch("web", "mixed"), "mixed");
+      upgradeAndRollBackTheServer();
       restart(server, "weft");
       restart(relay, "weft");
-      assertThat(relay.client().status().featureLevel()).isEqualTo(level);
-      String interfaces = level < 5 ? "two" : "auto";
-      assertTheReleasedDefaultStays(interfaces);
+      assertAMixedClusterWorks();
       restart(client, "weft");
-      awaitCurrentLevel();
-      assertOldNetworkSwitchesOnlyOnRequest(interfaces);
+      raiseTheLevelByRemovingTheStraggler();
+      assertTheStragglerIsRefusedUntilItIsUpgraded();
 
       relay.stopAgent();
+      String registry = relay.sh("sha256sum /var/lib/weft/registry");
       DockerChecks.assertRefused(relay, released + " agent", "upgrade");
+      assertThat(relay.sh("sha256sum /var/lib/weft/registry")).isEqualTo(registry);
       relay.sh("weft registry restore /var/lib/released.backup --yes");
       start(relay, "weft");
+      for (Host host : all) {
+        awaitOutput(host, "weft networks -q", "blue");
+      }
       awaitCurrentLevel();
-      assertThat(relay.sh("weft network inspect blue")).contains("dockerInterfaces: " + interfaces);
       for (Host host : all) {
         assertThat(host.log("agent")).doesNotContain("registry-diverged", "registry-copy-damaged");
       }
     }
   }
 
-  private void assertTheReleasedDefaultStays(String interfaces) {
-    DockerChecks.assertRefused(relay, SWITCH, "requires feature level 6");
-    relay.sh("weft network create held --docker-interfaces " + interfaces);
-    relay.sh("weft network create plain");
-    awaitOutput(client, "docker network inspect -f '{{.Driver}}' held", "weft");
-    String exported = relay.sh("weft export");
-    assertThat(exported).contains("held");
-    assertThat(exported.contains("docker-interfaces")).isEqualTo(!interfaces.equals("two"));
+  private void joinTheStraggler() {
+    straggler.sh(released + " join 192.0.2.3 --set relay.enabled=false --token " + token());
+    start(straggler, released);
+    awaitOutput(straggler, released + " networks -q", "blue");
   }
 
-  private void assertOldNetworkSwitchesOnlyOnRequest(String interfaces) {
-    relay.sh("weft network create fresh");
-    assertThat(relay.sh("weft networks -q -f dockerInterfaces=" + interfaces).lines())
-        .containsExactly("blue", "held", "plain");
-    String count = interfaces.equals("two") ? "2" : "1";
-    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo(count);
-    assertThat(server.sh(COUNT_ADDRESSES)).isEqualTo(count);
-    assertThat(relay.sh(SWITCH)).contains("when it next starts");
-    assertThat(server.sh("weft networks -q -f dockerInterfaces=hidden").lines())
-        .containsExactly("blue", "fresh");
-    assertThat(server.sh(COUNT_INTERFACES)).isEqualTo("2");
-    assertThat(server.sh(COUNT_ADDRESSES)).isEqualTo("1");
-    assertWorkloadRuns();
+  private void upgradeAndRollBackTheServer() {
+    // A device's index changes if the encryptor is replaced without a handover.
+    String listDevices = "ip -o link show type vxlan | cut -d: -f1,2";
+    List<String> devices = server.sh(listDevices).lines().toList();
+    restart(server, "weft");
+    server.sh("weft network create mixed");
+    DockerChecks.serve(server, "mixed", "--network blue");
+    restart(server, released);
+    awaitOutput(client, fetch("web", "mixed"), "mixed");
+    assertThat(server.sh(released + " networks -q").lines()).containsExactly("blue", "mixed");
+    assertThat(server.sh(listDevices).lines()).isNotEmpty().containsAll(devices);
+  }
+
+  private void assertAMixedClusterWorks() {
+    assertThat(relay.sh("weft status"))
+        .contains(
+            "%d (this host supports %d; to upgrade: h1, h4)"
+                .formatted(FeatureLevel.OLDEST, FeatureLevel.SUPPORTED));
+    relay.sh("weft verify h1 h2");
+  }
+
+  private void raiseTheLevelByRemovingTheStraggler() throws InterruptedException {
+    assertThat(relay.client().status().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
+    Path web =
+        client.path("/proc/" + client.sh("docker inspect -f {{.State.Pid}} web") + "/ns/net");
+    try (NetworkNamespace from = NetworkNamespace.open(web);
+        PingLoop pings =
+            new PingLoop(from, InetAddress.ofLiteral(DockerChecks.address(server, "db")))) {
+      straggler.stopAgent();
+      eventually(() -> relay.sh("weft node remove h4"));
+      awaitCurrentLevel();
+      assertThat(pings.end().lost()).as("lost while the level rose").isZero();
+    }
+  }
+
+  private void assertTheStragglerIsRefusedUntilItIsUpgraded() {
+    DockerChecks.assertRefused(
+        straggler,
+        released + " join 192.0.2.3 --set dataDir=/run/new --token " + token(),
+        "feature level " + FeatureLevel.SUPPORTED,
+        "upgrade Weft");
+    relay.sh("weft network create late");
+    start(straggler, released);
+    eventually(() -> assertThat(relay.sh("weft events")).contains("host-outdated"));
+    assertThat(straggler.sh(released + " networks -q --local")).isEqualTo("blue\nmixed");
+    straggler.stopAgent();
+    start(straggler, "weft");
+    awaitOutput(straggler, "weft networks -q", "blue\nlate\nmixed");
+    assertThat(straggler.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+    straggler.sh("weft leave");
+  }
+
+  private String token() {
+    return relay.sh(released + " token create");
   }
 
   private void startReleasedCluster() throws Exception {
@@ -128,10 +140,9 @@ final class WorkloadUpgradeTest {
     // A released agent refuses writes until it has committed the genesis entry.
     AcceptanceLab.until(
         "the registry exists", () -> relay.client().status().state().equals("alive"));
-    String token = relay.client().createToken(new TokenRequest(600_000, 2, null, null)).token();
     relay.sh(released + " network create blue");
     for (Host host : List.of(client, server)) {
-      host.sh(released + " join 192.0.2.3 --token " + token);
+      host.sh(released + " join 192.0.2.3 --token " + token());
       start(host, released);
       host.startDocker();
       awaitOutput(host, "docker network inspect -f '{{.Driver}}' blue", "weft");
@@ -192,7 +203,7 @@ final class WorkloadUpgradeTest {
     host.stopAgent();
     start(host, launcher);
     for (Host each : all) {
-      eventually(() -> assertThat(each.client().status().alive()).isEqualTo(3));
+      eventually(() -> assertThat(each.client().status().alive()).isEqualTo(4));
     }
     assertWorkloadRuns();
   }

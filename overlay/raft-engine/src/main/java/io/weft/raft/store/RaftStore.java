@@ -113,8 +113,8 @@ public final class RaftStore implements AutoCloseable {
   }
 
   /**
-   * Replaces the store with one that has only this vote. The vote is written last, so an interrupted
-   * call can be repeated.
+   * Replaces the store with one that has only this vote. The vote is written last, so an
+   * interrupted call can be repeated.
    */
   public static void create(Disk disk, int segmentBytes, Vote vote) throws IOException {
     for (String name : disk.list()) {
