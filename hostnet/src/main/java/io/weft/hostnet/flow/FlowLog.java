@@ -7,6 +7,7 @@ import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.linux.netlink.NetlinkSocket;
 import io.weft.linux.netlink.NetlinkSubscription;
+import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class FlowLog implements AutoCloseable {
   /** The log prefix of a connection that passed to one of Docker's published ports. */
   public static final String PUBLISHED = "published";
 
-  /** The log prefix of a packet that {@code filterPublished} denied. */
+  /** The log prefix of a packet that {@code filterPublished} denied at a gateway. */
   public static final String PUBLISHED_DENIED = "published-denied";
 
   /** The log prefix of a {@link DnsSample}. */
@@ -87,10 +88,16 @@ public final class FlowLog implements AutoCloseable {
       byte[] payload = packet.octets(PAYLOAD);
       int input = packet.find(INPUT_PORT) != null ? INPUT_PORT : INPUT_DEVICE;
       boolean fromHost = packet.find(input) == null;
-      byte[] index = packet.octets(fromHost ? OUTPUT_DEVICE : input);
-      byte[] output = packet.octets(packet.find(OUTPUT_PORT) != null ? OUTPUT_PORT : OUTPUT_DEVICE);
       String prefix = packet.string(PREFIX, "");
-      if (payload != null && output != null && prefix.startsWith(PUBLISHED)) {
+      boolean atGateway = prefix.equals(PUBLISHED_DENIED);
+      byte[] index = packet.octets(fromHost || atGateway ? OUTPUT_DEVICE : input);
+      byte[] output = packet.octets(packet.find(OUTPUT_PORT) != null ? OUTPUT_PORT : OUTPUT_DEVICE);
+      String sender =
+          index == null ? "" : devices.computeIfAbsent(ByteBuffer.wrap(index).getInt(), this::name);
+      if (payload != null
+          && output != null
+          && sender.startsWith(DeviceNames.ROUTER)
+          && !prefix.equals(DNS)) {
         FlowSample.decode(
                 devices.computeIfAbsent(ByteBuffer.wrap(output).getInt(), this::name),
                 payload,
@@ -107,12 +114,8 @@ public final class FlowLog implements AutoCloseable {
             Stream.of(PolicyDirection.values())
                 .filter(d -> d.toString().equals(prefix))
                 .findFirst()
-                .orElse(null);
-        FlowSample.decode(
-                devices.computeIfAbsent(ByteBuffer.wrap(index).getInt(), this::name),
-                payload,
-                denied,
-                fromHost && packet.find(SOCKET_OWNER) != null)
+                .orElse(atGateway ? PolicyDirection.INGRESS : null);
+        FlowSample.decode(sender, payload, denied, fromHost && packet.find(SOCKET_OWNER) != null)
             .ifPresent(samples::add);
       }
     }

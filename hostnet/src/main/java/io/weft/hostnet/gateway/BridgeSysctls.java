@@ -72,7 +72,9 @@ public final class BridgeSysctls implements Manager {
       if (link == null || link.bridge() == null) {
         continue;
       }
-      if (network.routing().ipv6() && reversePaths.isNeeded()) {
+      // The router carries IPv6 also for a network that has none of its own.
+      if ((network.routing().ipv6() || links.containsKey(DeviceNames.ROUTER + vni))
+          && reversePaths.isNeeded()) {
         reversed.add(vni);
       }
       boolean gateway = network.routing().gateway() != null;

@@ -54,7 +54,8 @@ public final class HostIsolation implements Manager {
   /** The VXLAN device's own ageing time. */
   private static final int AGEING_MILLIS = 300_000;
 
-  private static final List<String> PORTS = List.of(DeviceNames.PORT, DeviceNames.VXLAN);
+  private static final List<String> PORTS =
+      List.of(DeviceNames.PORT, DeviceNames.VXLAN, DeviceNames.ROUTER);
 
   private final HeldTable bridge;
   private final HeldTable inet;

@@ -40,8 +40,11 @@ import java.util.Map;
  *   <li>From or through the host to an endpoint: the inet chains {@code routed} and {@code output}
  *       mark replies and the host's own packets. The bridge's {@code output} accepts those, and
  *       applies ingress policy to the rest.
- *   <li>Out through {@code docker_gwbridge}: {@code prerouting} checks the source addresses, and
- *       {@code input} applies egress policy. {@link PublishedRules} covers the way in.
+ *   <li>To or from the Docker router: as between two endpoints, with the additions of {@link
+ *       RouterRules}.
+ *   <li>Straight through {@code docker_gwbridge}, before the router takes over: {@code prerouting}
+ *       marks the ports that may send, and the inet table drops the rest. {@link PublishedRules}
+ *       covers the way in.
  *   <li>Over an endpoint's gateway link: the inet chain {@code forward} applies egress policy and
  *       lets only replies in. The inet chain {@code input} keeps the link from reaching the host.
  * </ul>
@@ -104,11 +107,11 @@ final class BaseChains {
         RejectRules.rejectRetransmissions(rules, prerouting);
       }
       trackBridged(prerouting);
-      egress.enforceIn(hook("forward-egress", FORWARD, KernelIds.CHAIN_POLICY));
+      RouterRules.enforceIn(
+          rules, layout, egress, hook("forward-egress", FORWARD, KernelIds.CHAIN_POLICY));
       String ingress = hook("forward-ingress", FORWARD, KernelIds.CHAIN_POLICY + 2);
-      // Docker's own rule against traffic between containers goes with a flush.
-      rules.rule(ingress).in(NamedSet.of(SetNames.ISOLATED_GATEWAYS, OIFNAME)).drop();
-      new DirectionRules(rules, layout, PolicyDirection.INGRESS).enforceIn(ingress);
+      RouterRules.enforceIn(
+          rules, layout, new DirectionRules(rules, layout, PolicyDirection.INGRESS), ingress);
       layout
           .networks()
           .forEach(
@@ -116,9 +119,7 @@ final class BaseChains {
       rules.rule(ingress).outByName(DeviceNames.PORT).drop(); // not planned yet, or being detached
     }
     new SourceRules(rules, layout).write();
-    if (layout.stateful()) {
-      DockerSources.check(rules, prerouting);
-    }
+
     rules.rule(prerouting).inByName(DeviceNames.PORT).jump(SourceRules.CHAIN);
     layout.networks().stream()
         .filter(Layout.Network::routed)
@@ -133,7 +134,6 @@ final class BaseChains {
           .in(GATEWAYS)
           .setMark(KernelIds.MARK_KNOWN_GATEWAY, KernelIds.MARK_KNOWN_GATEWAY)
           .end();
-      egress.enforceIn(input);
     }
     if (layout.stateful() && layout.anyPublishedFilter()) {
       new PublishedRules(rules, layout)
@@ -257,11 +257,10 @@ final class BaseChains {
           .filter(Layout.Network::restricted)
           .forEach(network -> markReplies(DeviceNames.bridge(network.vni())));
     }
-    if (layout.filtersEgress()) {
-      if (gatewaysMarked) {
-        from(early, DockerGateways.BRIDGE).has(Field.MARK, KernelIds.MARK_KNOWN_GATEWAY, 0).drop();
-      }
-      markReplies(DockerGateways.BRIDGE);
+    if (layout.filtersEgress() && gatewaysMarked) {
+      from(early, DeviceNames.DOCKER_BRIDGE)
+          .has(Field.MARK, KernelIds.MARK_KNOWN_GATEWAY, 0)
+          .drop();
     }
     layout.networks().forEach(network -> network.gateway().forEach(this::markRouted));
     if (layout.anyPublishedFilter()) {
@@ -315,7 +314,7 @@ final class BaseChains {
     }
   }
 
-  /** Samples the frames between an endpoint and its host, which skip the forward hook. */
+  /** Samples the frames between an endpoint and its host, and those from the Docker router. */
   private void logRoutedFlows() {
     if (owned || !layout.kernel().flowLog()) {
       return;
@@ -328,23 +327,9 @@ final class BaseChains {
       rules.rule(hook("sent", TableChange.OUTPUT, LATE)).outByName(DeviceNames.PORT).jump(flows);
     }
     if (layout.uplinks()) {
-      String inbound = FlowRules.logPublished(rules);
-      FlowRules.logDnsResponses(
-          rules,
-          hook("sent", TableChange.OUTPUT, LATE),
-          rule ->
-              rule.in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC))
-                  .notIn(NamedSet.of(DockerGateways.UNSAMPLED, OIFNAME)));
-      rules
-          .rule(hook("received", INPUT, LATE))
-          .in(NamedSet.of(DockerGateways.SAMPLED, Field.DESTINATION_MAC))
-          .notIn(NamedSet.of(DockerGateways.UNSAMPLED, IIFNAME))
-          .jump(flows);
-      rules
-          .rule(hook("sent", TableChange.OUTPUT, LATE))
-          .in(NamedSet.of(DockerGateways.SAMPLED, Field.SOURCE_MAC))
-          .notIn(NamedSet.of(DockerGateways.UNSAMPLED, OIFNAME))
-          .jump(inbound);
+      String forwarded = hook("forwarded", FORWARD, LATE);
+      FlowRules.logDnsResponses(rules, forwarded, rule -> rule.inByName(DeviceNames.ROUTER));
+      rules.rule(forwarded).inByName(DeviceNames.ROUTER).jump(FlowRules.logPublished(rules));
     }
   }
 

@@ -47,7 +47,7 @@ final class DirectionRules {
 
   private final Ruleset rules;
   private final Layout layout;
-  private final PolicyDirection direction;
+  final PolicyDirection direction;
   private final boolean ingress;
   private final Field device;
   final String allow;
@@ -186,9 +186,14 @@ final class DirectionRules {
                 DESTINATION_PORT);
         rules.rule(chain).family(ipv6).in(cache).accept();
         RuleWriter update = rules.rule(allow).family(ipv6);
-        // Another network's policy may have allowed the packet, and only towards the gateway.
-        boolean shared = !ingress && layout.hasElements(RoutedEgress.PORTS.name());
-        (shared ? update.notIn(RoutedEgress.PORTS) : update).update(cache).end();
+        // Another network's policy may have allowed the packet, and only for the way out.
+        if (!ingress && layout.hasElements(RoutedEgress.PORTS.name())) {
+          update.notIn(RoutedEgress.PORTS);
+        }
+        if (layout.hasElements(RouterRules.shared(direction).name())) {
+          update.notIn(RouterRules.shared(direction));
+        }
+        update.update(cache).end();
       }
     }
     acceptDiscovery(chain);
@@ -226,8 +231,16 @@ final class DirectionRules {
       }
       for (IpBlock block : rule.blocks()) {
         boolean ipv6 = block.cidr().isIpv6();
-        rules.rule(chain).family(ipv6).within(peer(ipv6), block.cidr(), block.except()).jump(ports);
+        RuleWriter match =
+            rules.rule(chain).family(ipv6).within(peer(ipv6), block.cidr(), block.except());
+        (ingress && bridged ? RouterRules.exceptHidden(match, rule, block) : match).jump(ports);
       }
+    }
+    if (bridged && allowed.stream().anyMatch(rule -> !rule.groups().isEmpty())) {
+      RouterRules.withRouter(rules.rule(chain), direction).leave();
+    }
+    for (FilterPolicy.Rule rule : allowed) {
+      String ports = rule.allPorts() ? allow : ports(vni, rule);
       for (String group : rule.groups()) {
         matchAddress(
             chain,
@@ -300,12 +313,7 @@ final class DirectionRules {
           peer,
           (name, masked) ->
               finish.accept(
-                  rules
-                      .rule(chain)
-                      .family(ipv6)
-                      .in(lookup.apply(name, masked))
-                      .notIn(assigned)
-                      .notIn(NamedSet.of(SetNames.GATEWAYS, device))));
+                  rules.rule(chain).family(ipv6).in(lookup.apply(name, masked)).notIn(assigned)));
     }
   }
 

@@ -42,17 +42,21 @@ final class GrantSweeper {
   private final Kernel host;
   private final DomainGrants grants;
   private final SetContents contents;
-  private final DockerGateways docker;
+  private final Function<String, List<String>> devices;
   private @Nullable ConnectionScan scan;
   private Map<String, List<InetAddress>> scanned = Map.of();
   private @Nullable Long lastPeriodic;
   private @Nullable Long lastFailure;
 
-  GrantSweeper(Kernel host, DomainGrants grants, SetContents contents, DockerGateways docker) {
+  GrantSweeper(
+      Kernel host,
+      DomainGrants grants,
+      SetContents contents,
+      Function<String, List<String>> devices) {
     this.host = host;
     this.grants = grants;
     this.contents = contents;
-    this.docker = docker;
+    this.devices = devices;
   }
 
   /** Starts a scan if one is due. */
@@ -145,8 +149,8 @@ final class GrantSweeper {
   }
 
   private List<IpPrefix> sourcesOf(String endpointId, Map<String, List<IpPrefix>> sources) {
-    // An unpinned port on Docker's bridge can have any address.
-    return docker.devicesOf(endpointId).stream()
+    // A port without a source check can have any address.
+    return devices.apply(endpointId).stream()
         .flatMap(
             device ->
                 sources.containsKey(device) || DeviceNames.isGateway(device)
@@ -160,8 +164,7 @@ final class GrantSweeper {
    */
   private Map<String, List<IpPrefix>> sourcesByDevice() {
     Map<String, List<IpPrefix>> sources = new HashMap<>();
-    for (String prefix :
-        List.of(SetNames.OWN, SetNames.PREFIXES + SetNames.OWN, DockerSources.ADDRESSES)) {
+    for (String prefix : List.of(SetNames.OWN, SetNames.PREFIXES + SetNames.OWN)) {
       for (String set : contents.names(prefix + ".")) {
         int slash = set.indexOf('/');
         for (SetElement element : contents.of(set)) {

@@ -13,10 +13,8 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
@@ -75,12 +73,12 @@ public final class HostFilter {
     elements = sets.elements;
     tables = new PolicyTables(host.nftables(), support.get());
     bridges = new BridgeNetfilter(host);
-    gateways = new DockerGateways(host, found);
+    gateways = new DockerGateways(host);
     zones = new Zones(host, support.get());
     grants =
         new DomainGrants(
             elements.contents(), found, previous.leftTables() && support.get().hostSide());
-    sweeper = new GrantSweeper(host, grants, elements.contents(), gateways);
+    sweeper = new GrantSweeper(host, grants, elements.contents(), routed::devicesOf);
   }
 
   public DomainGrants grants() {
@@ -131,22 +129,6 @@ public final class HostFilter {
   /** Whether older rules remain in force after this policy was applied. */
   boolean isStale(DesiredPolicy desired) {
     return refuses(desired) || !elements.contents().of(SetNames.MIGRATING).isEmpty();
-  }
-
-  Optional<KernelSupport.Weakness> weakness() {
-    return gateways.weakness();
-  }
-
-  boolean isForeign(String device) {
-    return gateways.isForeign(device);
-  }
-
-  boolean isDockerBridge(InetAddress ip) {
-    return gateways.isBridge(ip);
-  }
-
-  String portOf(String device) {
-    return gateways.portOf(device);
   }
 
   /** The rules of remote endpoints that apply to unconfirmed local ones. */
@@ -214,7 +196,7 @@ public final class HostFilter {
     SetContents contents = sets.update(desired, state.settled());
     KernelSupport kernel = support.get();
     routed.update(state, host, elements);
-    gateways.borrow(routed.borrowedPorts());
+    elements.replace("router", RouterRules.addresses(desired));
     elements.replace(
         "published",
         published.elements(
@@ -237,15 +219,14 @@ public final class HostFilter {
       migration.find(desired, previous, layout);
       elements.replace("migration", migration.exemptions(desired, settled));
     }
-    elements.replace("docker", gateways.elements(desired, layout));
-    elements.replace("docker-foreign", gateways.unsampled());
+    elements.replace("docker", layout.filtersEgress() ? gateways.senders(desired) : List.of());
     if (lastNanos != null) {
       sweeper.sweepBefore(requested, lastNanos, earlier == null ? _ -> Set.of() : earlier::peersOf);
     }
     if (grants.needsClaimsVerified(requested)) {
       claimVerifier.run();
     }
-    grants.update(requested, gateways::devicesOf);
+    grants.update(requested, routed::devicesOf);
     if (kernel.conntrack() == KernelSupport.Conntrack.BR_NETFILTER) {
       bridges.apply(layout);
     }
@@ -269,7 +250,7 @@ public final class HostFilter {
 
   private boolean hasUplinks() {
     var links = host.snapshot().links();
-    return links.containsKey(DockerGateways.BRIDGE)
+    return links.containsKey(DeviceNames.DOCKER_BRIDGE)
         || !links.range(DeviceNames.GATEWAY, DeviceNames.GATEWAY + Character.MAX_VALUE).isEmpty();
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * All that the rules depend on. Endpoints are not part of it: they change only set elements.
  *
  * @param filledSets the sets that have elements, among those that get rules only then
- * @param uplinks whether endpoints have second interfaces whose flows are sampled
+ * @param uplinks whether endpoints have gateway links or the Docker router, whose flows are sampled
  * @param anyPublishedFilter whether a policy of any network filters published ports
  * @param keepTables whether the tables are needed even without networks
  */

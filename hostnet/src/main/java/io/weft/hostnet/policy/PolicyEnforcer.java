@@ -14,7 +14,6 @@ import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
 import io.weft.vxlan.manager.ReconcileDepth;
-import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -191,26 +190,6 @@ public final class PolicyEnforcer {
     inEndpoints.forget(endpointId);
   }
 
-  /** The bridge port of a gateway device's endpoint, or else the device itself. Thread-safe. */
-  public String portOf(String device) {
-    if (DeviceNames.isGateway(device)) {
-      return DeviceNames.portOfGateway(device);
-    }
-    return onHost == null ? device : onHost.portOf(device);
-  }
-
-  /**
-   * Whether the device is the gateway port of a container that is on no Weft network. Thread-safe.
-   */
-  public boolean isForeign(String device) {
-    return onHost != null && onHost.isForeign(device);
-  }
-
-  /** Whether this is an address of {@code docker_gwbridge}, which hides a client. Thread-safe. */
-  public boolean isDockerBridge(InetAddress ip) {
-    return onHost != null && onHost.isDockerBridge(ip);
-  }
-
   /** Sets a listener for each repair of the tables that sample flows. Thread-safe. */
   public void onRepair(Runnable listener) {
     repairListener = listener;
@@ -223,8 +202,7 @@ public final class PolicyEnforcer {
 
   /** The current gap in enforcement, if any. Thread-safe. */
   public Optional<KernelSupport.Weakness> weakness() {
-    return rejects.addTo(
-        kernel.weakness().or(() -> Optional.ofNullable(onHost).flatMap(HostFilter::weakness)));
+    return rejects.addTo(kernel.weakness());
   }
 
   /** The enforcement features that the kernel supports. */

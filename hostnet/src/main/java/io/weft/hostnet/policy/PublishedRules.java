@@ -1,7 +1,6 @@
 package io.weft.hostnet.policy;
 
 import static io.weft.hostnet.policy.Protocols.FAMILIES;
-import static io.weft.linux.nftables.Field.CONNECTION_STATUS;
 import static io.weft.linux.nftables.Field.MARK;
 import static io.weft.linux.nftables.Field.OIFNAME;
 
@@ -13,7 +12,6 @@ import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterPolicy;
-import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
@@ -21,12 +19,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The rules of {@code filterPublished}. A published port reaches a container in one of two ways:
+ * The rules of {@code filterPublished}. The Docker router's traffic needs none, but a published
+ * port can also reach a container in these ways:
  *
  * <ul>
- *   <li>Through {@code docker_gwbridge}. The inet table marks each packet that is not a reply, and
- *       records whether its source is still the client's. The bridge table then decides by port.
- *       docker-proxy and masquerading hide the client, so only a rule for everyone admits those.
+ *   <li>Straight through {@code docker_gwbridge}, before the router takes over. The inet table
+ *       marks each packet that is not a reply, and the bridge table drops those for a filtered
+ *       container's port.
  *   <li>Through Weft's gateway. The bridge's ingress rules apply there, but after source NAT. The
  *       inet table therefore applies them before it too, so that no client passes as the gateway.
  * </ul>
@@ -38,10 +37,7 @@ final class PublishedRules {
   private static final String DOCKER_PORT = "veth";
 
   private static final int INBOUND = KernelIds.MARK_PUBLISHED;
-  private static final int REAL_SOURCE = KernelIds.MARK_NOT_EXEMPT;
-  private static final int SOURCE_NAT = 0x10;
-  private static final int DESTINATION_NAT = 0x20;
-  private static final int FRAGMENT_HEADER = 44;
+
   private static final String DENY = "deny-published";
 
   private final Ruleset rules;
@@ -54,21 +50,14 @@ final class PublishedRules {
     ingress = new DirectionRules(rules, layout, PolicyDirection.INGRESS);
   }
 
-  /** Marks the packets for Docker's bridge, in an inet chain that follows source NAT. */
+  /** Marks the packets for Docker's bridge, in an inet postrouting chain. */
   void mark(String postrouting) {
     String chain = "mark-published";
-    rules.rule(postrouting).outByName(DockerGateways.BRIDGE + '\0').jump(chain);
-    rules.rule(chain).setMark(INBOUND | REAL_SOURCE, 0).end();
+    rules.rule(postrouting).outByName(DeviceNames.DOCKER_BRIDGE + '\0').jump(chain);
+    rules.rule(chain).setMark(INBOUND, 0).end();
     ingress.acceptReplies(chain);
     ingress.acceptDiscovery(chain);
     rules.rule(chain).setMark(INBOUND, INBOUND).end();
-    rules
-        .rule(chain)
-        .has(CONNECTION_STATUS, SOURCE_NAT | DESTINATION_NAT, DESTINATION_NAT)
-        .setMark(REAL_SOURCE, REAL_SOURCE)
-        .accept();
-    rules.rule(chain).fromHost().accept(); // docker-proxy connects without NAT
-    rules.rule(chain).has(CONNECTION_STATUS, SOURCE_NAT, 0).setMark(REAL_SOURCE, REAL_SOURCE).end();
   }
 
   /** Decides the marked frames, in the bridge table's output chain. */
@@ -80,45 +69,7 @@ final class PublishedRules {
     rules.rule(chain).in(NamedSet.of(PublishedSets.OTHER_BRIDGES, Field.SOURCE_MAC)).accept();
     rules.rule(chain).in(NamedSet.of(PublishedSets.OPEN, OIFNAME)).accept();
     // A new port stays closed until its container's policies are known.
-    rules.rule(chain).notIn(NamedSet.of(PublishedSets.FILTERED, OIFNAME)).drop();
-    rules.rule(chain).has(Field.DESTINATION_MAC_FIRST_BYTE, 1, 1).drop(); // flooding is no denial
-    acceptLaterFragments(chain);
-    for (Layout.Network network : layout.networks()) {
-      for (FilterPolicy policy : ingress.policies(network)) {
-        NamedSet selected = NamedSet.of(PublishedSets.selected(network.vni(), policy), OIFNAME);
-        if (!layout.hasElements(selected.name())) {
-          continue;
-        }
-        // No selector matches an outside client, whatever source address it claims.
-        List<FilterPolicy.Rule> byAddress =
-            policy.rules().stream()
-                .filter(rule -> !rule.blocks().isEmpty())
-                .map(r -> new FilterPolicy.Rule(List.of(), r.blocks(), r.ports(), r.namedPorts()))
-                .toList();
-        List<FilterPolicy.Rule> forEveryone =
-            byAddress.stream().filter(rule -> rule.blocks().containsAll(IpBlock.ANY)).toList();
-        String real = allowing("real", network, policy, byAddress);
-        String hidden = allowing("hidden", network, policy, forEveryone);
-        rules.rule(chain).in(selected).has(MARK, REAL_SOURCE, REAL_SOURCE).jump(real);
-        rules.rule(chain).in(selected).jump(hidden);
-        countDenial(rules.rule(DENY).in(selected), policy);
-      }
-    }
-    rules.rule(chain).jump(DENY);
-    logAndDrop();
-  }
-
-  /**
-   * The host fragments a datagram again before the bridge sees it. Only the first fragment has the
-   * port, and the others are useless without it.
-   */
-  private void acceptLaterFragments(String base) {
-    String chain = "published-fragments";
-    rules.rule(base).jump(chain);
-    rules.rule(chain).family(false).has(Field.IPV4_FRAGMENT, 0x1fff, 0).leave();
-    rules.rule(chain).family(false).accept();
-    rules.rule(chain).has(Field.IPV6_FRAGMENT, 0xfff8, 0).leave();
-    rules.rule(chain).family(true).is(Field.IPV6_NEXT_HEADER, FRAGMENT_HEADER).accept();
+    rules.rule(chain).drop();
   }
 
   /** Decides the translated connections into a gateway's network, in an inet forward chain. */

@@ -31,7 +31,7 @@ final class PublishedSets {
   /** The MAC addresses of the bridges other than Docker's gateway bridge. */
   static final String OTHER_BRIDGES = PREFIX + "other-bridges";
 
-  /** The ports of filtered containers on Docker's bridge, and their addresses behind a gateway. */
+  /** The addresses of filtered containers behind a gateway. */
   static final String FILTERED = PREFIX + "filtered";
 
   /** The addresses that are filtered only because of another endpoint of their container. */
@@ -145,7 +145,6 @@ final class PublishedSets {
         }
         if (device != null) {
           closed.add(device);
-          ofDevice(SetElement.device(device), filtering, found);
         }
         for (InetAddress ip : addresses.getOrDefault(port.port().endpointId(), Set.of())) {
           ofAddress(ip, filtering, !network.filtersPublished(port), found);
@@ -157,20 +156,6 @@ final class PublishedSets {
     open.removeAll(closed);
     open.forEach(device -> found.add(SetElement.of(OPEN, SetElement.device(device))));
     return found;
-  }
-
-  private static void ofDevice(
-      byte[] device, List<DesiredPolicy.Endpoint> filtering, List<SetElement> out) {
-    out.add(SetElement.of(FILTERED, device));
-    selectedSets(filtering).forEach(set -> out.add(SetElement.of(set, device)));
-    for (DesiredPolicy.Endpoint endpoint : filtering) {
-      endpoint
-          .port()
-          .identity()
-          .namedPorts()
-          .forEach(
-              (name, port) -> out.add(Elements.withPort(SetNames.localPort(name), device, port)));
-    }
   }
 
   private static void ofAddress(

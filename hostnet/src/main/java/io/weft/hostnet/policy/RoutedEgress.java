@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>A Docker container on several networks has its default route in only one of them. The
  *       policies of all its endpoints apply to that traffic, which is identified by the port that
- *       it leaves by.
+ *       it leaves by. {@link RouterRules} does the same for the Docker router, with the sets of
+ *       this class.
  *   <li>An exposed host that has a gateway sends straight into the bridge. That traffic is
  *       identified by its source address.
  * </ul>
@@ -69,7 +70,9 @@ final class RoutedEgress {
     published = state.published();
     DesiredPolicy policy = state.policy();
     PersistentMap<String, RoutedEndpoint> containers =
-        policy.anyEgress() ? withSiblings : PersistentMap.empty();
+        policy.anyEgress() || policy.networks().stream().anyMatch(FilterNetwork::hasPolicies)
+            ? withSiblings
+            : PersistentMap.empty();
     List<Object> next =
         containers.isEmpty()
             ? List.of()
@@ -94,10 +97,31 @@ final class RoutedEgress {
 
   private static void ofContainer(
       DesiredPolicy policy, String id, RoutedEndpoint endpoint, List<SetElement> out) {
+    if (!endpoint.outbound()) { // behind the Docker router
+      for (PolicyDirection direction : PolicyDirection.values()) {
+        ofContainer(policy, id, endpoint, direction, RouterRules.shared(direction).name(), out);
+      }
+    } else {
+      ofContainer(policy, id, endpoint, PolicyDirection.EGRESS, ISOLATED, out);
+    }
+  }
+
+  private static void ofContainer(
+      DesiredPolicy policy,
+      String id,
+      RoutedEndpoint endpoint,
+      PolicyDirection direction,
+      String isolated,
+      List<SetElement> out) {
+    if (direction == PolicyDirection.EGRESS && !policy.anyEgress()) {
+      return;
+    }
     List<String> sets =
-        endpoint.siblings().stream().flatMap(other -> setsOf(policy, other)).toList();
+        endpoint.siblings().stream()
+            .flatMap(other -> setsOf(policy, other, direction, isolated))
+            .toList();
     if (!sets.isEmpty()) {
-      Stream.concat(sets.stream(), setsOf(policy, id))
+      Stream.concat(sets.stream(), setsOf(policy, id, direction, isolated))
           .forEach(set -> out.add(SetElement.of(set, SetElement.device(DeviceNames.port(id)))));
     }
   }
@@ -118,7 +142,7 @@ final class RoutedEgress {
         policy.networks().stream()
             .flatMap(n -> Stream.ofNullable(n.addresses().get(ip)))
             .flatMap(owner -> Stream.ofNullable(owner.localId()))
-            .flatMap(id -> setsOf(policy, id))
+            .flatMap(id -> setsOf(policy, id, PolicyDirection.EGRESS, ISOLATED))
             .forEach(
                 set ->
                     out.add(
@@ -129,27 +153,34 @@ final class RoutedEgress {
   }
 
   /**
-   * The names of the egress sets that an endpoint belongs to. An endpoint whose labels or policies
-   * are not known yet counts as isolated.
+   * The names of the sets that an endpoint belongs to. An endpoint whose labels or policies are not
+   * known yet counts as isolated.
    */
-  private static Stream<String> setsOf(DesiredPolicy policy, String endpointId) {
+  private static Stream<String> setsOf(
+      DesiredPolicy policy, String endpointId, PolicyDirection direction, String isolated) {
     for (FilterNetwork network : policy.networks()) {
       FilterNetwork.Port port = network.ports().get(endpointId);
       if (port != null && network.known()) {
-        return network.selecting(port, PolicyDirection.EGRESS).stream()
-            .flatMap(p -> Stream.of(ISOLATED, selected(network.vni(), p)));
+        return network.selecting(port, direction).stream()
+            .flatMap(p -> Stream.of(isolated, selected(network.vni(), p)));
       }
     }
-    return Stream.of(ISOLATED);
+    return Stream.of(isolated);
   }
 
   private static String selected(int vni, FilterPolicy policy) {
     return PREFIX + SetNames.selected(vni, policy.group());
   }
 
-  /** The ports of other endpoints that carry each endpoint's outbound traffic, by its ID. */
-  Map<String, List<String>> borrowedPorts() {
-    return borrowed;
+  /**
+   * The host-side interfaces through which an endpoint can send, including other endpoints' ports
+   * that carry its outbound traffic.
+   */
+  List<String> devicesOf(String endpointId) {
+    return Stream.concat(
+            Stream.of(DeviceNames.port(endpointId), DeviceNames.gateway(endpointId)),
+            borrowed.getOrDefault(endpointId, List.of()).stream())
+        .toList();
   }
 
   private static Map<String, List<String>> portsBySibling(Map<String, RoutedEndpoint> containers) {
@@ -204,7 +235,8 @@ final class RoutedEgress {
     }
   }
 
-  private static void decide(
+  /** Ends a chain with the verdict of all policies that have elements in {@code sets}. */
+  static void decide(
       Ruleset rules,
       Layout layout,
       DirectionRules egress,

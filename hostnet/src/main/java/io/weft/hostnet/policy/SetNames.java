@@ -22,11 +22,8 @@ public final class SetNames {
   /** Devices of endpoints that have allowed addresses. */
   static final String FLOATING = "floating";
 
-  /** Gateway devices whose endpoint is known, or that belong to no endpoint. */
+  /** Gateway links whose endpoint is known, and the ports of docker_gwbridge that may send. */
   static final String GATEWAYS = "gateways";
-
-  /** Docker gateway ports of containers that are isolated for ingress. */
-  static final String ISOLATED_GATEWAYS = "gateways-isolated";
 
   /** Devices whose ingress is still filtered inside the endpoint; see {@link Migration}. */
   static final String MIGRATING = "migrating";

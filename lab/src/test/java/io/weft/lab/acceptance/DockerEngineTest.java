@@ -84,7 +84,11 @@ class DockerEngineTest {
         .contains("ingressBandwidth: 7mbit", "egressBandwidth: 1gbit");
     assertThat(warnings()).contains("unknown label weft.wieght; did you mean 'weft.weight'?");
     assertThat(host.run("weft explain own heir").out()).contains("egress-bandwidth 5mbit");
-    host.sh("docker rm -f own heir; weft network rm slow");
+    host.sh("docker commit own gone; docker create --name orphan --network slow gone");
+    host.sh("docker rmi -f gone; docker start orphan");
+    awaitOutput(host, "weft endpoint inspect orphan | grep -c 'egress-bandwidth'", "1");
+    assertThat(host.sh("weft endpoint inspect orphan")).contains("egressBandwidth: 5mbit");
+    host.sh("docker rm -f own heir orphan; weft network rm slow");
     awaitOutput(host, NETWORKS, "blue\nspare");
   }
 

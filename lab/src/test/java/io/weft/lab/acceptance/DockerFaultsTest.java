@@ -15,6 +15,7 @@ import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.EndpointView;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +168,49 @@ class DockerFaultsTest {
     two.startAgent();
     two.startDocker();
     eventually(() -> assertThat(names(two, "blue")).containsOnlyOnce("db"));
+  }
+
+  @Test
+  @Tag("slow") // dockerd waits 15 s for each call of its boot
+  void restartAlwaysContainersReturnIfTheAgentIsKilledWhileTheEngineBoots() {
+    serve(two, "stopped", "--network blue --restart unless-stopped");
+    serve(two, "plain", "--network blue");
+    two.sh("docker stop stopped");
+    two.stopDocker();
+    two.killAgent();
+    two.startDocker();
+    String running = "docker ps --format '{{.Names}}'";
+    assertThat(two.sh(running)).isEmpty();
+
+    two.startAgent();
+
+    awaitOutput(two, "weft events | grep docker-start-retried | grep -cw db", "1");
+    assertThat(two.sh(running)).isEqualTo("db");
+    two.sh("docker rm stopped plain");
+  }
+
+  @Test
+  void aPlannedRestartFailsNoStartingContainer() {
+    String jobs = "$(seq -f job-%g 16)";
+    one.sh(
+        "for job in %s; do docker create --stop-signal KILL --name $job --network blue busybox; done"
+            .formatted(jobs));
+    String veths = "$(ip -o link show type veth | wc -l)";
+    String before = one.sh("echo " + veths);
+    var starts =
+        CompletableFuture.supplyAsync(
+            () -> one.run("echo %s | xargs -n1 -P16 docker start".formatted(jobs)),
+            Thread::startVirtualThread);
+    one.sh("until [ %s -gt %s ]; do sleep 0.01; done".formatted(veths, before));
+
+    one.stopAgent();
+    one.startAgent();
+
+    assertThat(starts.join().err()).isEmpty();
+    eventually(
+        () -> assertThat(names(one, "blue")).filteredOn(n -> n.startsWith("job-")).hasSize(16));
+    awaitOutput(one, fetch("job-1", "web"), "web");
+    one.sh("docker rm -f " + jobs);
   }
 
   @Test

@@ -129,7 +129,9 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
   public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) {
     execute(
         entries.map(
-            entry -> put(entry, CREATE, zone).attribute(REPLY | NESTED, octets(entry, REPLY))));
+            entry ->
+                put(request(entry, NEW, CREATE, zone), entry)
+                    .attribute(REPLY | NESTED, octets(entry, REPLY))));
   }
 
   @Override
@@ -138,12 +140,10 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
   }
 
   private static MessageWriter established(ConntrackEntry.Flow flow, int zone) {
-    MessageWriter request =
-        new MessageWriter(NEW, CREATE | Netlink.ACK).u8(family(flow.source())).zeros(3);
-    putTuple(request, ORIGINAL, flow.protocol(), flow.source(), flow.destination());
+    MessageWriter request = request(flow, CREATE, zone);
     putTuple(request, REPLY, flow.protocol(), flow.destination(), flow.source());
     putTcpState(request, TCP_ESTABLISHED);
-    return request.attributeBe16(ZONE, zone).attributeBe32(TIMEOUT, ESTABLISHED_SECONDS);
+    return request.attributeBe32(TIMEOUT, ESTABLISHED_SECONDS);
   }
 
   private void execute(Stream<MessageWriter> requests) {
@@ -155,7 +155,7 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
    * from an untranslated reply tuple.
    */
   private static MessageWriter withNat(ConntrackEntry entry, int zone) {
-    MessageWriter copy = put(entry, CREATE, zone);
+    MessageWriter copy = put(request(entry.flow(), CREATE, zone), entry);
     putTuple(copy, REPLY, entry.protocol(), entry.destination(), entry.source());
     translate(copy, NAT_SOURCE, entry.source(), entry.translatedSource());
     translate(copy, NAT_DESTINATION, entry.destination(), entry.translatedDestination());
@@ -188,7 +188,7 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
   }
 
   private static MessageWriter update(ConntrackEntry entry, int zone) {
-    return put(entry, 0, zone)
+    return put(request(entry.flow(), 0, zone), entry)
         .attributeBe32(STATUS, entry.status())
         .attributeBe32(MARK, entry.mark());
   }
@@ -202,8 +202,14 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
     }
   }
 
-  private static MessageWriter put(ConntrackEntry entry, int flags, int zone) {
-    MessageWriter request = request(entry, NEW, flags, zone);
+  private static MessageWriter request(ConntrackEntry.Flow flow, int flags, int zone) {
+    MessageWriter request =
+        new MessageWriter(NEW, flags | Netlink.ACK).u8(family(flow.source())).zeros(3);
+    putTuple(request, ORIGINAL, flow.protocol(), flow.source(), flow.destination());
+    return request.attributeBe16(ZONE, zone);
+  }
+
+  private static MessageWriter put(MessageWriter request, ConntrackEntry entry) {
     request.attributeU32(TIMEOUT, entry.encoded().u32(TIMEOUT, 0));
     if (entry.tcpState() != 0) {
       putTcpState(request, entry.tcpState());

@@ -45,6 +45,8 @@ public final class Processes {
   /** SCHED_RR | SCHED_RESET_ON_FORK. */
   private static final int ROUND_ROBIN = 2 | 0x40000000;
 
+  public static final int CLONE_FS = 0x200;
+  public static final int CLONE_NEWNS = 0x20000;
   public static final int CLONE_NEWNET = 0x40000000;
   public static final int MS_BIND = 4096;
   public static final int MS_REC = 16384;

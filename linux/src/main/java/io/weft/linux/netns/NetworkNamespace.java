@@ -45,6 +45,17 @@ public final class NetworkNamespace implements AutoCloseable {
         Descriptors.open(path.toString(), Descriptors.O_RDONLY | Descriptors.O_CLOEXEC));
   }
 
+  /** Whether a namespace is mounted on the path, which is an empty file until then. */
+  public static boolean isMountedOn(Path path) {
+    try {
+      return Files.exists(path)
+          && Files.getAttribute(path, "unix:dev")
+              .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   /** The namespace of the calling thread. */
   public static NetworkNamespace current() {
     return open(Path.of("/proc/thread-self/ns/net"));
@@ -150,7 +161,7 @@ public final class NetworkNamespace implements AutoCloseable {
    * unpark a virtual caller from inside the namespace, and a carrier thread started for it would
    * stay there.
    */
-  private static <T> T onFreshThread(String name, Callable<T> work) {
+  static <T> T onFreshThread(String name, Callable<T> work) {
     FutureTask<T> task = new FutureTask<>(work);
     joinUninterruptibly(Thread.ofPlatform().name(name).daemon(true).start(task));
     if (task.state() == Future.State.SUCCESS) {

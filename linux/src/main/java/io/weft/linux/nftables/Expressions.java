@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netlink.MessageWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Encodes a rule's expressions; attribute numbers are those of {@code nf_tables.h}. */
@@ -49,7 +50,11 @@ final class Expressions {
 
   /** Loads the concatenation of these fields. */
   void load(List<Field> fields) {
-    int register = REG;
+    load(fields, REG);
+  }
+
+  private void load(List<Field> fields, int first) {
+    int register = first;
     for (Field field : fields) {
       load(register, field);
       if (field.bits() < field.bytes() * Byte.SIZE) {
@@ -148,6 +153,12 @@ final class Expressions {
   void update(NamedSet set, Runnable more) {
     load(set.key());
     updateLoaded(set, more);
+  }
+
+  void remember(NamedSet map) {
+    int value = REG + map.key().stream().mapToInt(Field::registers).sum();
+    load(Objects.requireNonNull(map.value()), value);
+    update(map, () -> rule.attributeBe32(5, value));
   }
 
   void expireLoaded(NamedSet set, int timeoutMillis) {

@@ -42,11 +42,6 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field SOURCE_MAC = payload(LINK, 6, 6, TYPE_MAC);
   public static final Field OUTER_ETHER_TYPE = payload(LINK, 12, 2, TYPE_INTEGER);
   public static final Field IP_SECOND_BYTE = payload(NETWORK, 1, 1, TYPE_INTEGER);
-  public static final Field IPV4_FRAGMENT = payload(NETWORK, 6, 2, TYPE_INTEGER);
-  public static final Field IPV6_NEXT_HEADER = payload(NETWORK, 6, 1, TYPE_PROTOCOL);
-
-  /** The offset and flags, if a fragment header follows the IPv6 header. */
-  public static final Field IPV6_FRAGMENT = payload(NETWORK, 42, 2, TYPE_INTEGER);
 
   public static final Field ARP_SENDER = payload(NETWORK, 14, 4, TYPE_IPV4);
   public static final Field ND_TARGET = payload(TRANSPORT, 8, 16, TYPE_IPV6);
@@ -56,6 +51,8 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field TCP_FLAGS = payload(TRANSPORT, 13, 1, TYPE_INTEGER);
 
   public static final Field CONNECTION_STATUS = word("ct", 2);
+  public static final Field CONNTRACK_ZONE =
+      new Field("ct", List.of(17), 2, TYPE_INTEGER, Short.SIZE);
   public static final Field CONNECTION_MARK = word("ct", 3);
   public static final Field ORIGINAL_SOURCE_PORT = tuple(11, ORIGINAL, 2, TYPE_PORT);
   public static final Field ORIGINAL_DESTINATION_PORT = tuple(12, ORIGINAL, 2, TYPE_PORT);

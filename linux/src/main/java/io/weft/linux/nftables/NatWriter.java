@@ -8,6 +8,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 
 /** The statements that load balancing needs. All but {@link #markConnection} end the rule. */
 public final class NatWriter {
@@ -83,6 +84,24 @@ public final class NatWriter {
   /** SNAT to the same address, so that no later chain translates it. */
   public void keepSource(boolean ipv6) {
     expressions.load(List.of(Field.source(ipv6)));
+    translate(SNAT, ipv6, false);
+  }
+
+  /** DNAT to the same address, so that no later chain translates it. */
+  public void keepDestination(boolean ipv6) {
+    expressions.load(List.of(Field.destination(ipv6)));
+    translate(DNAT, ipv6, false);
+  }
+
+  /** DNAT to the address, and the port if there is one, that a map has for the packet. */
+  public void toMapped(boolean ipv6, NamedSet map) {
+    writer.loadFrom(map);
+    translate(DNAT, ipv6, Objects.requireNonNull(map.value()).size() > 1);
+  }
+
+  /** SNAT to the address that a map has for the packet. */
+  public void fromMapped(boolean ipv6, NamedSet map) {
+    writer.loadFrom(map);
     translate(SNAT, ipv6, false);
   }
 

@@ -3,6 +3,7 @@ package io.weft.linux.nftables;
 import static io.weft.linux.nftables.TableChange.NESTED;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netlink.MessageWriter;
 import io.weft.linux.netlink.Netlink;
 import java.net.Inet6Address;
@@ -115,6 +116,12 @@ public final class RuleWriter {
     return compare(CMP_EQ, encode(field, value));
   }
 
+  /** Matches if a field has this MAC address. */
+  public RuleWriter is(Field field, MacAddress mac) {
+    expressions.load(List.of(field));
+    return compare(CMP_EQ, mac.octets());
+  }
+
   /** Matches if the masked bits of the mark, or of a field of one or two bytes, have this value. */
   public RuleWriter has(Field field, int mask, int value) {
     expressions.load(List.of(field));
@@ -176,6 +183,13 @@ public final class RuleWriter {
     expressions.load(key);
     expressions.lookupLoaded(set, false);
     expressions.expireLoaded(set, timeoutMillis);
+    return this;
+  }
+
+  /** Adds the packet's key and value to a dynamic map, unless it has the key. */
+  public RuleWriter remember(NamedSet map) {
+    sink.declare(map);
+    expressions.remember(map);
     return this;
   }
 
@@ -401,8 +415,7 @@ public final class RuleWriter {
 
   /** Matches packets whose connection is in this conntrack zone. */
   public RuleWriter inConntrackZone(int zone) {
-    ByteBuffer value = ByteBuffer.allocate(Short.BYTES).order(ByteOrder.nativeOrder());
-    return numbers("ct", REG, CT_ZONE).compare(CMP_EQ, value.putShort((short) zone).array());
+    return numbers("ct", REG, CT_ZONE).compare(CMP_EQ, zone(zone));
   }
 
   /** Matches packets whose connection has had destination NAT. */
@@ -493,12 +506,17 @@ public final class RuleWriter {
     return setZone(zone, () -> rule.attributeU8(3, CT_ORIGINAL));
   }
 
+  /** Sets the conntrack zone that a map has for the packet; matches only if it has one. */
+  public RuleWriter setConntrackZone(NamedSet map) {
+    return loadFrom(map).setLoadedZone(() -> {});
+  }
+
   private RuleWriter setZone(int zone, Runnable direction) {
-    expressions.immediate(
-        ByteBuffer.allocate(Short.BYTES)
-            .order(ByteOrder.nativeOrder())
-            .putShort((short) zone)
-            .array());
+    expressions.immediate(zone(zone));
+    return setLoadedZone(direction);
+  }
+
+  private RuleWriter setLoadedZone(Runnable direction) {
     return expression(
         "ct",
         () -> {
@@ -611,6 +629,37 @@ public final class RuleWriter {
     return set(NETWORK_HEADER, Field.ttlOffset(ipv6), octet(ttl), !ipv6, 0);
   }
 
+  /**
+   * Sets the TTL or hop limit that a map has for the packet. The rule must check the family first.
+   */
+  public RuleWriter setTtl(boolean ipv6, NamedSet map) {
+    return loadFrom(map).setLoaded(NETWORK_HEADER, Field.ttlOffset(ipv6), 1, !ipv6, 0);
+  }
+
+  /** Rewrites an IPv6 packet's source to the address that a map has for it. */
+  public RuleWriter setIpv6Source(NamedSet map) {
+    return family(true)
+        .loadFrom(map)
+        .setLoaded(
+            NETWORK_HEADER, sourceAt(true), Field.source(true).bytes(), false, L4CSUM_PSEUDOHDR);
+  }
+
+  /** Copies a field of an IPv6 packet into its destination address. */
+  public RuleWriter setIpv6Destination(Field address) {
+    family(true);
+    expressions.load(List.of(address));
+    return setLoaded(NETWORK_HEADER, destinationAt(true), address.bytes(), false, L4CSUM_PSEUDOHDR);
+  }
+
+  /** Loads a map's value for the packet, or ends the rule if there is none. */
+  RuleWriter loadFrom(NamedSet map) {
+    sink.declare(map);
+    expressions.load(map.key());
+    return expression(
+        "lookup",
+        () -> rule.attributeString(1, map.name()).attributeBe32(2, REG).attributeBe32(3, REG));
+  }
+
   private static int destinationAt(boolean ipv6) {
     return ipv6 ? 24 : 16;
   }
@@ -625,10 +674,15 @@ public final class RuleWriter {
   private RuleWriter set(
       int header, int offset, byte[] value, boolean inIpv4Header, int checksumFlags) {
     expressions.immediate(value);
+    return setLoaded(header, offset, value.length, inIpv4Header, checksumFlags);
+  }
+
+  private RuleWriter setLoaded(
+      int header, int offset, int bytes, boolean inIpv4Header, int checksumFlags) {
     return expression(
         "payload",
         () -> {
-          rule.attributeBe32(2, header).attributeBe32(3, offset).attributeBe32(4, value.length);
+          rule.attributeBe32(2, header).attributeBe32(3, offset).attributeBe32(4, bytes);
           rule.attributeBe32(5, REG).attributeBe32(8, checksumFlags);
           if (inIpv4Header) {
             rule.attributeBe32(6, CSUM_INET).attributeBe32(7, IPV4_CHECKSUM_OFFSET);
@@ -703,5 +757,13 @@ public final class RuleWriter {
         ByteBuffer.allocate(values.length * Integer.BYTES).order(ByteOrder.nativeOrder());
     bytes.asIntBuffer().put(values);
     return bytes.array();
+  }
+
+  /** A conntrack zone as the kernel stores it. */
+  public static byte[] zone(int zone) {
+    return ByteBuffer.allocate(Short.BYTES)
+        .order(ByteOrder.nativeOrder())
+        .putShort((short) zone)
+        .array();
   }
 }

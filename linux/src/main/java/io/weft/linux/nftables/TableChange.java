@@ -207,9 +207,10 @@ public final class TableChange extends RuleSink implements TableEditor {
             .attributeBe32(5, set.keyBytes())
             .attributeBe32(10, ++sets);
     if (set.timeoutMillis() > 0) {
-      message
-          .attributeBe32(3, SET_TIMEOUT_EVAL)
-          .attribute(11, Expressions.be64(set.timeoutMillis()));
+      message.attribute(11, Expressions.be64(set.timeoutMillis()));
+      if (set.value() == null) {
+        message.attributeBe32(3, SET_TIMEOUT_EVAL);
+      }
     }
     if (set.size() > 0) {
       int description = message.attributeBe32(12, set.gcMillis()).begin(9 | NESTED);
@@ -221,7 +222,7 @@ public final class TableChange extends RuleSink implements TableEditor {
     } else if (value != null) {
       NamedSet layout = NamedSet.of("", value.toArray(Field[]::new));
       message
-          .attributeBe32(3, SET_MAP)
+          .attributeBe32(3, SET_MAP | (set.timeoutMillis() > 0 ? SET_TIMEOUT_EVAL : 0))
           .attributeBe32(6, layout.keyType())
           .attributeBe32(7, layout.keyBytes());
     }

@@ -158,9 +158,7 @@ final class LocalStateFile {
     if (endpoint.options().ipv4Only()) {
       node.put("ipv4Only", true);
     }
-    if (endpoint.options().hidesUplink()) {
-      node.put("hidesUplink", true);
-    }
+
     NatFamilies nat = endpoint.options().nat();
     if (!nat.equals(NatFamilies.ALL)) {
       node.put("nat4", nat.ipv4()).put("nat6", nat.ipv6());
@@ -319,7 +317,6 @@ final class LocalStateFile {
             record.allowedAddresses(),
             node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList(),
             node.path("ipv4Only").asBoolean(),
-            node.path("hidesUplink").asBoolean(),
             new NatFamilies(node.path("nat4").asBoolean(true), node.path("nat6").asBoolean(true))));
   }
 

@@ -209,7 +209,7 @@ final class EgressGaps implements AutoCloseable {
         && outer.peer().index() == inner.index()
         && (DeviceNames.isPort(outer.name())
             || DeviceNames.isGateway(outer.name())
-            || "docker_gwbridge".equals(outer.master()));
+            || DeviceNames.DOCKER_BRIDGE.equals(outer.master()));
   }
 
   /**

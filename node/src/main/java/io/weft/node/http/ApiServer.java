@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,7 @@ public final class ApiServer implements AutoCloseable {
   public static final int MAX_UNSENT_BYTES = 4 << 20;
 
   private static final int IDLE_SECONDS = 60;
+  private static final int DRAIN_POLL_MILLIS = 5;
 
   private final Path socket;
   private final EventLoopGroup loop;
@@ -126,12 +128,30 @@ public final class ApiServer implements AutoCloseable {
     return socket;
   }
 
+  /**
+   * Turns new clients away, and waits until the present connections have closed. That includes
+   * those in the listen queue, which closing the listener would reset.
+   */
+  public void drain(Duration timeout) {
+    removeSocketFile();
+    long start = System.nanoTime();
+    // The loop accepts what is queued between two timers, however slow it is.
+    for (int idle = 0; idle < 2 && System.nanoTime() - start < timeout.toNanos(); ) {
+      loop.schedule(() -> {}, DRAIN_POLL_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+      idle = connections.isEmpty() ? idle + 1 : 0;
+    }
+  }
+
   /** Closes the listener and all connections, and removes the socket file. */
   @Override
   public void close() {
     listener.close().awaitUninterruptibly();
     connections.close().awaitUninterruptibly();
     shutDownThreads();
+    removeSocketFile();
+  }
+
+  private void removeSocketFile() {
     try {
       Files.deleteIfExists(socket);
     } catch (IOException e) {

@@ -141,7 +141,6 @@ class EndpointJournalTest {
                 new PortMapping(
                     PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)),
             true,
-            false,
             new NatFamilies(true, false));
     LocalState state =
         LocalState.NONE.with(

@@ -13,7 +13,6 @@ import java.util.List;
  * @param allowedAddresses further addresses that it may use
  * @param portMappings ports of the host that are forwarded to it
  * @param ipv4Only whether the gateway ignores its IPv6 address
- * @param hidesUplink whether its container must not see its address on {@code docker_gwbridge}
  */
 public record EndpointOptions(
     boolean dns,
@@ -21,7 +20,6 @@ public record EndpointOptions(
     List<IpPrefix> allowedAddresses,
     List<PortMapping> portMappings,
     boolean ipv4Only,
-    boolean hidesUplink,
     NatFamilies nat) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
@@ -31,24 +29,13 @@ public record EndpointOptions(
     this(dns, defaultRoute, List.of());
   }
 
-  /** Options with Weft's own NAT. */
-  public EndpointOptions(
-      boolean dns,
-      boolean defaultRoute,
-      List<IpPrefix> allowedAddresses,
-      List<PortMapping> portMappings,
-      boolean ipv4Only,
-      boolean hidesUplink) {
-    this(dns, defaultRoute, allowedAddresses, portMappings, ipv4Only, hidesUplink, NatFamilies.ALL);
-  }
-
   /** Options for both IP versions. */
   public EndpointOptions(
       boolean dns,
       boolean defaultRoute,
       List<IpPrefix> allowedAddresses,
       List<PortMapping> portMappings) {
-    this(dns, defaultRoute, allowedAddresses, portMappings, false, false);
+    this(dns, defaultRoute, allowedAddresses, portMappings, false, NatFamilies.ALL);
   }
 
   /** Options without port mappings. */

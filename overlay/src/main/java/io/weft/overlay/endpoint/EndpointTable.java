@@ -116,7 +116,7 @@ final class EndpointTable {
         namespaces.with(
             id,
             now != null && now.stage() == Stage.JOINED
-                ? new EndpointNamespace(now.netns(), now.options().hidesUplink())
+                ? new EndpointNamespace(now.netns(), now.mayUseDockerRouter())
                 : null);
     routed.replace(id, old, now);
   }

@@ -91,7 +91,6 @@ final class GatewayLifecycle {
                 old.allowedAddresses(),
                 request.ports(),
                 request.ipv4Only(),
-                false,
                 request.nat()));
     if (after.equals(before) || after.netns().isEmpty()) {
       table.put(after); // the join that follows saves it

@@ -36,6 +36,11 @@ public record LocalEndpoint(
     return owner.isEngine() && options.defaultRoute();
   }
 
+  /** Whether it belongs to a Docker container that Weft's gateway does not serve. */
+  public boolean mayUseDockerRouter() {
+    return owner.runtime() == Owner.Kind.DOCKER && !options.defaultRoute();
+  }
+
   LocalEndpoint with(EndpointRecord other) {
     return new LocalEndpoint(other, networkName, netns, ifName, stage, owner, options);
   }

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the local endpoints for which the host's gateways translate addresses. */
+/**
+ * Tracks the local endpoints for which the host's gateways translate addresses, and those that
+ * share the Docker router with a sibling.
+ */
 final class RoutedEndpoints {
   /** Docker's endpoints, by namespace and then by ID. */
   private final Map<String, Map<String, LocalEndpoint>> sandboxes = new TreeMap<>();
@@ -56,7 +59,10 @@ final class RoutedEndpoints {
     routed =
         routed.with(
             record.id(),
-            endpoint.stage().isPublished() && (outbound || !mappings.isEmpty())
+            endpoint.stage().isPublished()
+                    && (outbound
+                        || !mappings.isEmpty()
+                        || (endpoint.mayUseDockerRouter() && !siblingsOf(endpoint).isEmpty()))
                 ? new RoutedEndpoint(
                     record.vni(),
                     record.ips().stream()

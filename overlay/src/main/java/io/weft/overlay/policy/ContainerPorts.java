@@ -1,6 +1,7 @@
 package io.weft.overlay.policy;
 
 import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.PublishedPort;
 import io.weft.overlay.registry.Network;
@@ -11,6 +12,7 @@ import io.weft.overlay.registry.PolicyLabels;
 import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.RouterAddresses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Policy for the ports that Docker publishes. They bypass the Weft interface, so ingress rules
- * apply to them only under {@link Policy#filterPublished}.
+ * Policy for the ports that Docker publishes. The ingress rules of all of a container's Weft
+ * networks apply to them, unless Docker publishes through another driver's network.
  */
 public final class ContainerPorts {
   private static final int PORTS_SHOWN = 5;
@@ -60,9 +62,7 @@ public final class ContainerPorts {
   /** The ports that this endpoint's policies would close to some client, but do not. */
   public Optional<Exposure> exposure() {
     List<Attachment> own = attachments.stream().filter(a -> a.endpoint.equals(endpoint)).toList();
-    boolean foreign = PublishedPort.bypassWeft(endpoint.labels());
-    if (own.isEmpty()
-        || (!foreign && attachments.stream().anyMatch(a -> filters(a.policies, a.endpoint)))) {
+    if (own.isEmpty() || !PublishedPort.bypassWeft(endpoint.labels())) {
       return Optional.empty();
     }
     Network network = own.getFirst().network();
@@ -80,7 +80,7 @@ public final class ContainerPorts {
     if (isolating.isEmpty() || open.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Policy> editable = isolating.stream().filter(p -> !p.kubernetes()).findFirst();
+
     String message =
         "container '%s' publishes %s%s, which anyone can reach despite policy '%s'"
             .formatted(
@@ -90,17 +90,11 @@ public final class ContainerPorts {
                     .map(Object::toString)
                     .collect(Collectors.joining(", ")),
                 open.size() > PORTS_SHOWN ? " and more" : "",
-                editable.orElse(isolating.getFirst()).name());
-    String remedy =
-        editable.isPresent()
-            ? "add 'filterPublished: true' to that policy"
-            : "select it with a policy in Weft's format that has 'filterPublished: true'";
+                isolating.getFirst().name());
     return Optional.of(
         new Exposure(
             message,
-            foreign
-                ? "Docker publishes through another driver's network, where 'filterPublished' has no effect; disconnect the container from it"
-                : remedy));
+            "Docker publishes through another driver's network, where policy has no effect; disconnect the container from it"));
   }
 
   /** Whether a rule admits every IPv4 address outside the network. */
@@ -117,9 +111,14 @@ public final class ContainerPorts {
       return new Verdict.Decision(
           true, List.of(), 0, "the port is published through another driver's network, unfiltered");
     }
+    boolean hidden =
+        attachments.stream()
+            .anyMatch(
+                each ->
+                    RouterAddresses.all(each.network.subnets()).contains(client.toInetAddress()));
     Verdict.Decision result = unfiltered(endpoint);
     for (Attachment each : attachments) {
-      Verdict.Decision decision = decide(each.policies, audit, each.endpoint, client, port);
+      Verdict.Decision decision = decide(each.policies, audit, each.endpoint, client, hidden, port);
       if (!decision.policies().isEmpty() && (result.policies().isEmpty() || !result.allowed())) {
         result = decision;
       }
@@ -131,17 +130,18 @@ public final class ContainerPorts {
    * One network's verdict for a client of a published port.
    *
    * @param audit whether the policies in audit mode count too
-   * @param client null if docker-proxy or masquerading hides its address
+   * @param hidden whether the client's address is the Docker router's
    */
   public static Verdict.Decision decide(
       NetworkPolicies policies,
       boolean audit,
       EndpointRecord container,
-      @Nullable IpAddress client,
+      IpAddress client,
+      boolean hidden,
       @Nullable PortRange port) {
     List<Policy> isolating =
         isolating(audit ? List.of(policies, policies.audited()) : List.of(policies), container);
-    if (isolating.stream().noneMatch(Policy::filterPublished)) {
+    if (isolating.isEmpty()) {
       return unfiltered(container);
     }
     Map<String, PortRange> named = PolicyLabels.namedPorts(container.labels());
@@ -150,10 +150,10 @@ public final class ContainerPorts {
       List<Policy.Rule> rules = policy.rules(PolicyDirection.INGRESS);
       for (int i = 0; i < rules.size(); i++) {
         Policy.Rule rule = rules.get(i);
-        if (lists(rule, client) && PolicyEvaluator.covers(rule, named, port)) {
+        if (lists(rule, client, hidden) && PolicyEvaluator.covers(rule, named, port)) {
           return PolicyEvaluator.allowedBy(policy, PolicyDirection.INGRESS, i);
         }
-        otherPort |= lists(rule, client);
+        otherPort |= lists(rule, client, hidden);
       }
     }
     List<String> names = isolating.stream().map(Policy::name).toList();
@@ -164,14 +164,19 @@ public final class ContainerPorts {
         0,
         "the published ports of %s are filtered by %s, and no ingress rule matches"
             .formatted(container.name(), PolicyEvaluator.describe(names)),
-        client == null ? "docker-proxy or masquerading hides the client's address" : cause);
+        hidden && !otherPort
+            ? "the client is the host or behind docker-proxy; to admit all such clients, allow the cidr "
+                + IpPrefix.host(client.toInetAddress())
+            : cause);
   }
 
-  private static boolean lists(Policy.Rule rule, @Nullable IpAddress client) {
+  private static boolean lists(Policy.Rule rule, IpAddress client, boolean hidden) {
+    List<IpBlock> blocks = rule.blocks().toList();
     return rule.peers().isEmpty()
-        || (client == null
-            ? rule.blocks().toList().containsAll(IpBlock.ANY)
-            : rule.blocks().anyMatch(block -> block.contains(client)));
+        || blocks.stream()
+            .anyMatch(
+                block ->
+                    block.contains(client) && (!hidden || IpBlock.admitsHidden(blocks, block)));
   }
 
   private static Verdict.Decision unfiltered(EndpointRecord container) {
@@ -179,12 +184,7 @@ public final class ContainerPorts {
         true,
         List.of(),
         0,
-        "the port is published, and no policy with 'filterPublished' selects " + container.name());
-  }
-
-  /** Whether one of these policies filters the endpoint's published ports. */
-  public static boolean filters(NetworkPolicies policies, EndpointRecord endpoint) {
-    return policies.selecting(endpoint.labels()).stream().anyMatch(Policy::filterPublished);
+        "the port is published, and no ingress policy selects " + container.name());
   }
 
   private static List<Policy> isolating(List<NetworkPolicies> modes, EndpointRecord endpoint) {

@@ -10,89 +10,104 @@ import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.containers.ClaimTracker;
 import io.weft.runtimes.docker.containers.ContainerController;
 import io.weft.runtimes.docker.containers.ContainerHealth;
-import io.weft.runtimes.docker.containers.ContainerNames;
+import io.weft.runtimes.docker.containers.ContainerTable;
 import io.weft.runtimes.docker.containers.Containers;
 import io.weft.runtimes.docker.containers.DiscoveredContainers;
+import io.weft.runtimes.docker.containers.EngineFollower;
+import io.weft.runtimes.docker.containers.FailedStarts;
 import io.weft.runtimes.docker.containers.HostsFiles;
+import io.weft.runtimes.docker.containers.Inspector;
+import io.weft.runtimes.docker.containers.Orphans;
 import io.weft.runtimes.docker.containers.Releases;
 import io.weft.runtimes.docker.containers.ReturningContainers;
 import io.weft.runtimes.docker.containers.Sandboxes;
+import io.weft.runtimes.docker.containers.SharedNamespaces;
 import io.weft.runtimes.docker.engine.Engine;
+import io.weft.runtimes.docker.engine.EngineEvent;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.networks.AutomaticSubnets;
 import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.runtimes.docker.networks.NetworkController;
-import io.weft.runtimes.docker.outbound.AddressHider;
 import io.weft.runtimes.docker.outbound.DefaultRoutes;
 import io.weft.runtimes.docker.outbound.GatewayBridge;
 import io.weft.runtimes.docker.outbound.HostPorts;
+import io.weft.runtimes.docker.outbound.RouterController;
 import io.weft.runtimes.docker.plugin.IpamDriver;
 import io.weft.runtimes.docker.plugin.NetworkDriver;
 import io.weft.runtimes.docker.plugin.PluginHandler;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Serves the plugin socket, and runs the controllers whenever the engine or the registry changes.
+ * Those that call the engine have a thread of their own, so that a slow engine delays no container.
  */
 public final class DockerService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DockerService.class);
   private static final long RECONNECT_MILLIS = 250;
-  private static final long RETRY_MILLIS = 1_000;
-  private static final long RESYNC_MILLIS = 10_000;
   private static final long FLUSH_SECONDS = 3;
 
+  /** Less than the 15 s for which Docker retries a call that it cannot deliver. */
+  private static final Duration DRAIN = Duration.ofSeconds(10);
+
+  private final ControlLoop engineLoop = new ControlLoop("weft-docker", this::reconcileEngine);
+  private final ControlLoop tableLoop =
+      new ControlLoop("weft-docker-containers", this::reconcileTable);
+  private final AtomicBoolean tableChanged = new AtomicBoolean(true);
+
   private final ControlPlane control;
+  private final DnsService dns;
   private final Engine engine;
   private final Bindings bindings;
   private final NetworkController networks;
   private final IpamDriver ipam;
-  private final ClaimTracker claims;
-  private final Containers descriptions;
+  private final EngineFollower follower;
   private final Sandboxes sandboxes;
   private final ContainerController containers;
   private final ContainerHealth health;
-  private final ContainerNames names;
-  private final HostsFiles hostsFiles;
   private final DiscoveredContainers discovered;
+  private final SharedNamespaces shared;
+  private final Orphans orphans;
+  private final FailedStarts failedStarts;
+  private final HostsFiles hostsFiles;
   private final GatewayBridge gateway;
   private final DefaultRoutes routes;
   private final HostPorts ports;
-  private final AddressHider hider;
+  private final RouterController router;
   private final ApiServer server;
 
-  /** Requests for a pass, each completed once the networks are reconciled. */
-  private final BlockingQueue<CompletableFuture<Boolean>> requests = new LinkedBlockingQueue<>();
-
-  private final Thread controller =
-      Thread.ofPlatform().name("weft-docker").daemon().unstarted(this::control);
   private volatile @Nullable HttpExchange events;
   private volatile boolean closed;
-  private volatile String lastFailure = "";
+  private boolean orphansSettled;
+  private boolean tableSettled;
 
   private DockerService(
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
     this.control = control;
+    this.dns = dns;
     engine = new Engine(config.socket(), config.pluginSocket());
     bindings = new Bindings(stateFile);
-    claims = new ClaimTracker(control, engine, bindings);
+    BooleanSupplier engineReady = () -> events != null;
+    Predicate<String> isWeftNetwork = id -> bindings.all().containsKey(id);
+    ClaimTracker claims = new ClaimTracker(control, bindings);
+    Inspector inspector = new Inspector(engine, isWeftNetwork, dns::addHosts);
+    follower = new EngineFollower(engine, inspector, claims, this::containersChanged);
     Releases releases = new Releases(control, engine, claims);
-    discovered = new DiscoveredContainers(control, engine);
-    descriptions =
-        new Containers(
-            engine, () -> events != null, discovered, claims, id -> bindings.all().containsKey(id));
+    discovered = new DiscoveredContainers(control);
+    Containers descriptions = new Containers(engine, engineReady, discovered, claims, inspector);
     AutomaticSubnets subnets = new AutomaticSubnets(control, bindings);
     networks = new NetworkController(control, engine, bindings, subnets);
     ipam =
@@ -102,18 +117,20 @@ public final class DockerService implements AutoCloseable {
             networks,
             bindings,
             subnets,
-            new ReturningContainers(control, engine, claims, () -> events != null));
+            new ReturningContainers(control, engine, follower, claims, engineReady));
     hostsFiles = new HostsFiles(control, engine, descriptions);
-    names = new ContainerNames(engine, dns::describe, dns::addHosts);
-    sandboxes = new Sandboxes(control, descriptions, names, engine.sandboxPaths(), dns);
-    containers = new ContainerController(control, engine, bindings, descriptions, sandboxes);
-    health = new ContainerHealth(control, engine);
+    sandboxes = new Sandboxes(control, descriptions, follower, engine.sandboxPaths(), dns);
+    containers = new ContainerController(control, descriptions, sandboxes);
+    health = new ContainerHealth(control);
+    shared = new SharedNamespaces(control);
+    orphans = new Orphans(control, engine, bindings);
+    failedStarts = new FailedStarts(control, engine, isWeftNetwork);
     gateway =
-        new GatewayBridge(
-            engine, () -> events != null, stateFile.resolveSibling("docker-defaults.json"));
-    routes = new DefaultRoutes(control, gateway, this::changed);
+        new GatewayBridge(engine, engineReady, stateFile.resolveSibling("docker-defaults.json"));
+    routes = new DefaultRoutes(control, gateway);
     ports = new HostPorts(control, gateway, sandboxes);
-    hider = new AddressHider(control, descriptions, () -> events != null);
+    router =
+        new RouterController(control, config.pluginSocket(), networks::gatewaysOf, tableLoop::wake);
     NetworkDriver driver =
         new NetworkDriver(
             control,
@@ -124,7 +141,7 @@ public final class DockerService implements AutoCloseable {
             descriptions,
             sandboxes,
             hostsFiles,
-            hider,
+            router,
             routes,
             ports);
     try {
@@ -132,7 +149,7 @@ public final class DockerService implements AutoCloseable {
           ApiServer.serve(
               config.pluginSocket(), workers -> new PluginHandler(driver, ipam, workers));
     } catch (ApiException e) {
-      hider.close();
+      router.close();
       sandboxes.close();
       throw e;
     }
@@ -147,43 +164,48 @@ public final class DockerService implements AutoCloseable {
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
     DockerService service = new DockerService(config, stateFile, control, dns);
     markDown(false);
-    service.controller.start();
+    service.engineLoop.start();
+    service.tableLoop.start();
     Thread.ofPlatform().name("weft-docker-events").daemon().start(service::follow);
     return service;
   }
 
   /** Asks for a pass without blocking. */
   public void changed() {
-    if (requests.isEmpty()) {
-      requests.add(new CompletableFuture<>());
-    }
+    engineLoop.wake();
+    containersChanged();
   }
 
-  /** Completes once the engine has Weft's current networks, or with false if it is slow or down. */
+  private void containersChanged() {
+    tableChanged.set(true);
+    tableLoop.wake();
+  }
+
+  /** Completes once the engine has Weft's current networks, or soon if it is slow or down. */
   public CompletableFuture<Boolean> flush() {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    requests.add(done);
-    return done.completeOnTimeout(false, FLUSH_SECONDS, TimeUnit.SECONDS);
+    return engineLoop.request().completeOnTimeout(false, FLUSH_SECONDS, TimeUnit.SECONDS);
   }
 
   void problems(Consumer<Problem> report) {
+    Stream.of(orphans.problem(), hostsFiles.problem(), shared.problem())
+        .forEach(problem -> problem.ifPresent(report));
     containers.problems(report);
-    hostsFiles.problem().ifPresent(report);
-    discovered.problem().ifPresent(report);
+    routes.problems(report);
+    router.problems(report);
+    ports.problems(report);
     if (events != null) {
       networks.problems(report);
-    }
-    routes.problems(report);
-    hider.problems(report);
-    ports.problems(report);
-    gateway.problem().filter(_ -> events != null).ifPresent(report);
-    String failure = lastFailure;
-    if (events != null && !failure.isEmpty()) {
-      report.accept(
-          Problem.warn(
-              "docker-reconcile-failed",
-              failure,
-              "check the Docker engine; the agent keeps retrying"));
+      gateway.problem().ifPresent(report);
+      engineLoop
+          .failure()
+          .or(tableLoop::failure)
+          .map(
+              failure ->
+                  Problem.warn(
+                      "docker-reconcile-failed",
+                      failure,
+                      "check the Docker engine; the agent keeps retrying"))
+          .ifPresent(report);
     }
   }
 
@@ -191,22 +213,13 @@ public final class DockerService implements AutoCloseable {
     while (!closed) {
       if (engine.mayBeRunning()) {
         try (HttpExchange stream = engine.subscribe()) {
-          health.resync();
+          follower.resync();
           events = stream;
           control.event("docker-connected", "docker", "the engine's API is available");
-          claims.resync();
-          hider.resync();
-          names.resync();
-          for (String line = "{}";
-              !closed && line != null;
-              line = stream.readLine(Integer.MAX_VALUE)) {
-            claims.observe(line);
-            descriptions.observe(line);
-            names.observe(line);
-            hider.observe(line);
-            health.observe(line);
-            discovered.observe(line);
-            changed();
+          engineLoop.wakeInFull();
+          Thread.ofPlatform().name("weft-docker-starts").daemon().start(failedStarts::retry);
+          for (String line; !closed && (line = stream.readLine(Integer.MAX_VALUE)) != null; ) {
+            observe(EngineEvent.parse(line));
           }
         } catch (IOException | RuntimeException e) {
           LOG.debug("event=docker-unreachable cause=\"{}\"", e.getMessage());
@@ -215,6 +228,7 @@ public final class DockerService implements AutoCloseable {
       if (events != null && !closed) {
         events = null;
         engine.reset();
+        follower.engineStopped();
         gateway.engineStopped();
         ipam.engineStopped();
         control.event(
@@ -226,52 +240,63 @@ public final class DockerService implements AutoCloseable {
     }
   }
 
-  private void control() {
-    boolean settled = true;
-    long namesCheckedNanos = System.nanoTime();
-
-    while (!closed) {
-      List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
-      try {
-        Optional.ofNullable(
-                requests.poll(settled ? RESYNC_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS))
-            .ifPresent(waiting::add);
-        requests.drainTo(waiting);
-        containers.followSelectors();
-        if (events != null) {
-          hider.reconcile();
-          names.retry();
-          boolean mirrored = networks.reconcile();
-          waiting.forEach(request -> request.complete(true));
-          health.report();
-          settled = containers.reconcile() && mirrored;
-          routes.reconcile();
-          ports.reconcile();
-          if (System.nanoTime() - namesCheckedNanos
-              > TimeUnit.MILLISECONDS.toNanos(RESYNC_MILLIS)) {
-            names.reconcile();
-            engine.sandboxPaths().prune();
-            namesCheckedNanos = System.nanoTime();
-          }
-          lastFailure = "";
-        }
-      } catch (InterruptedException _) {
-        return;
-      } catch (IOException | RuntimeException e) {
-        settled = false;
-        if (!closed && !e.toString().equals(lastFailure)) {
-          lastFailure = e.toString();
-          LOG.warn("event=docker-reconcile-failed cause=\"{}\"", lastFailure);
-        }
-      } finally {
-        waiting.forEach(request -> request.complete(false));
-      }
+  private void observe(EngineEvent event) {
+    follower.observe(event);
+    // A network can be replaced only once its last container has gone.
+    if (event.container().isEmpty()
+        || networks.awaitsContainers()
+        || gateway.problem().isPresent()) {
+      engineLoop.wake();
     }
+  }
+
+  private boolean reconcileEngine(boolean full) throws IOException {
+    if (events == null) {
+      return true;
+    }
+    boolean mirrored = networks.reconcile();
+    gateway.reconcile();
+    ports.reconcile();
+    if (full || !orphansSettled) {
+      orphansSettled = orphans.reconcile(follower.table());
+    }
+    if (full) {
+      follower.audit();
+      routes.reconcile();
+      engine.sandboxPaths().prune();
+    }
+    return mirrored && orphansSettled;
+  }
+
+  private boolean reconcileTable(boolean full) {
+    if (full) {
+      router.audit();
+    }
+
+    if (tableChanged.getAndSet(false) || full || !tableSettled) {
+      tableSettled = false; // in case of an exception
+      tableSettled = apply(follower.table());
+    }
+    router.guard();
+    return tableSettled;
+  }
+
+  private boolean apply(ContainerTable table) {
+    containers.followSelectors();
+    if (!table.complete()) {
+      return true;
+    }
+    dns.describe(table.sandboxes(engine.nameServers()));
+    router.reconcile(table);
+    health.report(table);
+    shared.check(table);
+    boolean listed = discovered.reconcile(table);
+    return containers.reconcile(table) && listed;
   }
 
   /** Removes the mirrors, as this host has left its cluster. Those with containers stay. */
   public void withdraw() {
-    stopController();
+    stopControllers();
     try {
       for (EngineNetwork network : events == null ? List.<EngineNetwork>of() : engine.networks()) {
         if (network.isMirror() && engine.endpoints(network.id(), Engine.TIMEOUT_MILLIS).isEmpty()) {
@@ -281,6 +306,7 @@ public final class DockerService implements AutoCloseable {
     } catch (IOException | ApiException e) {
       LOG.warn("event=docker-networks-left cause=\"{}\"", e.getMessage());
     }
+    router.delete();
     markDown(!bindings.all().isEmpty());
   }
 
@@ -289,24 +315,21 @@ public final class DockerService implements AutoCloseable {
         down, note -> LOG.warn("event=docker-spec-unchanged cause=\"{}\"", note));
   }
 
-  private void stopController() {
+  private void stopControllers() {
     closed = true;
-    controller.interrupt();
-    try {
-      controller.join(RETRY_MILLIS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    engineLoop.stop();
+    tableLoop.stop();
   }
 
   @Override
   public void close() throws IOException {
-    stopController();
+    // Docker repeats a call that was cut off without its body, which fails the container.
+    server.drain(DRAIN);
+    stopControllers();
     server.close();
-    claims.close();
-    names.close();
+    follower.close();
     routes.close();
-    hider.close();
+    router.close();
     ports.close();
     sandboxes.close();
     HttpExchange stream = events;

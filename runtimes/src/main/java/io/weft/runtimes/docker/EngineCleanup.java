@@ -1,11 +1,13 @@
 package io.weft.runtimes.docker;
 
+import io.weft.hostnet.router.DockerRouter;
 import io.weft.node.api.ApiException;
 import io.weft.node.http.ApiServer;
 import io.weft.overlay.config.WeftConfig;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.networks.Bindings;
+import io.weft.runtimes.docker.outbound.RouterController;
 import io.weft.runtimes.docker.plugin.PluginHandler;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +33,9 @@ record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings)
 
   /** Removes the unused mirrors, and makes the other networks fail fast. The agent must be down. */
   void run(Consumer<String> notes) {
+    try (DockerRouter router = RouterController.open(config.pluginSocket())) {
+      router.delete();
+    }
     boolean remaining = !bindings.all().isEmpty();
     try {
       remaining = remaining || isMarkedDown();

@@ -65,7 +65,7 @@ public final class EndpointRoutes implements Manager {
   }
 
   private record Endpoint(
-      String id, Network network, MacAddress mac, String path, long netns, boolean sharesAddress) {
+      String id, Network network, MacAddress mac, String path, long netns, boolean behindRouter) {
     List<PortRange> preserved() {
       return network.endpoints.preserved().getOrDefault(id, List.of());
     }
@@ -219,7 +219,7 @@ public final class EndpointRoutes implements Manager {
               port.port().mac(),
               port.port().netns(),
               netns.getAsLong(),
-              port.port().namespace().sharesAddress());
+              port.port().namespace().behindRouter());
       endpoints.put(id, endpoint);
       namespace(endpoint.netns).members.add(endpoint);
       touch(id);
@@ -306,7 +306,7 @@ public final class EndpointRoutes implements Manager {
           routes.advertise(
               link, network.target.nextHops(), to -> !settled && !network.planned.contains(to));
           List<IpPrefix> via = endpoint.hasOutsideClients() ? network.target.gateway() : List.of();
-          routes.routeReplies(link, via, endpoint.preserved(), endpoint.sharesAddress);
+          routes.routeReplies(link, via, endpoint.preserved(), endpoint.behindRouter);
         }
       }
       routes.apply();

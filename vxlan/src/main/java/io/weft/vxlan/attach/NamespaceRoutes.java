@@ -72,11 +72,11 @@ final class NamespaceRoutes {
   }
 
   /**
-   * Routes the replies to routed clients, which must not follow a default route on another
-   * interface.
+   * Routes the replies to routed clients, which must not follow a default route that leads
+   * elsewhere.
    *
-   * @param shared whether that interface sends from the endpoint's address too, so that only a mark
-   *     tells the replies apart
+   * @param shared whether that route is the Docker router's. It has the same source address, so
+   *     only a mark tells the replies apart
    */
   void routeReplies(
       LinkState link, List<IpPrefix> gateway, List<PortRange> preserved, boolean shared) {

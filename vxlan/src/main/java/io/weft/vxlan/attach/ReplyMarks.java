@@ -1,23 +1,25 @@
 package io.weft.vxlan.attach;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.Table;
+import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.desired.KernelIds;
+import io.weft.vxlan.desired.RouterAddresses;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
-import io.weft.vxlan.kernel.Sysctl;
 import java.util.List;
 
 /**
- * Marks a container's replies to clients that were routed to its Weft interface. The traffic of a
- * hidden {@link Uplink} has the same source address, but the container either started it, or
- * received it through DNAT.
+ * Marks a container's replies to clients that a gateway routed to it. Replies to the Docker
+ * router's clients have the same source and interface, so only the request's MAC address tells them
+ * apart.
  */
 final class ReplyMarks {
+  private static final String INPUT = "input";
   private static final String OUTPUT = "output";
   private static final int AFTER_CONNTRACK = -150;
-  private static final int LOOSE = 2;
 
   private ReplyMarks() {}
 
@@ -27,10 +29,20 @@ final class ReplyMarks {
         .apply(
             addresses,
             table -> {
-              for (IpPrefix own : addresses) {
+              int router = KernelIds.ENDPOINT_CONNMARK_ROUTER;
+              if (!addresses.isEmpty()) {
+                table.chain(INPUT, TableChange.INPUT, AFTER_CONNTRACK);
+                table
+                    .rule(INPUT)
+                    .is(Field.SOURCE_MAC, RouterAddresses.MAC)
+                    .nat()
+                    .markConnection(router, router)
+                    .end();
                 table.routingChain(OUTPUT, AFTER_CONNTRACK);
+              }
+              for (IpPrefix own : addresses) {
                 table.rule(OUTPUT).to(IpPrefix.around(own.ip(), own.length())).accept();
-                table.rule(OUTPUT).afterDnat().accept();
+                table.rule(OUTPUT).has(Field.CONNECTION_MARK, router, router).accept();
                 table
                     .rule(OUTPUT)
                     .from(IpPrefix.host(own.address()))
@@ -39,9 +51,5 @@ final class ReplyMarks {
                     .accept();
               }
             });
-    if (!addresses.isEmpty()) {
-      // A request has no mark, so its reverse path is the uplink.
-      inside.ensure(new Sysctl(false, link.name(), "rp_filter"), LOOSE);
-    }
   }
 }

@@ -8,6 +8,7 @@ import io.weft.linux.netlink.NetlinkSocket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -62,6 +63,12 @@ final class ChangeBatch {
           add(change, LinkCodec.setAlias(device, c.spec().alias()));
         }
       }
+      case KernelChange.CreateMacvlan c ->
+          indexed(
+              change,
+              index -> LinkCodec.createMacvlan(c.name(), index, c.namespaceFd()),
+              Leniency.NONE);
+      case KernelChange.SetAlias c -> add(change, LinkCodec.setAlias(device, c.alias()));
       case KernelChange.DeleteLink _ -> {
         add(change, LinkCodec.delete(device), Leniency.ABSENT);
         indices.clear();
@@ -189,11 +196,19 @@ final class ChangeBatch {
   }
 
   private static KernelException failure(KernelChange change, NetlinkException refused) {
-    return change instanceof KernelChange.CreateVxlan
-            && refused.explanation().equals("Unknown device type")
+    String module =
+        switch (change) {
+          case KernelChange.CreateVxlan _ -> "vxlan";
+          case KernelChange.CreateMacvlan _ -> "macvlan";
+          default -> "";
+        };
+    return !module.isEmpty() && refused.explanation().equals("Unknown device type")
         ? new KernelException(
             KernelException.Kind.UNSUPPORTED,
-            "the kernel lacks VXLAN; " + KernelModules.remedy("vxlan"),
+            "the kernel lacks "
+                + module.toUpperCase(Locale.ROOT)
+                + "; "
+                + KernelModules.remedy(module),
             refused)
         : LinuxKernel.failure(change.words(), refused);
   }

@@ -50,6 +50,15 @@ public sealed interface KernelChange {
     }
   }
 
+  /**
+   * Creates a macvlan device on {@code device}, down, in the namespace behind an open file
+   * descriptor.
+   */
+  record CreateMacvlan(String device, String name, int namespaceFd) implements KernelChange {}
+
+  /** Sets the free text that the kernel keeps with a device. */
+  record SetAlias(String device, String alias) implements KernelChange {}
+
   /** Deletes a device; of a veth pair also the far end. */
   record DeleteLink(String device) implements KernelChange {}
 

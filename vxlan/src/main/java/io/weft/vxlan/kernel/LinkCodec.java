@@ -148,6 +148,15 @@ final class LinkCodec {
     return message.end(peer).end(data).end(info);
   }
 
+  static MessageWriter createMacvlan(String name, int parent, int namespaceFd) {
+    MessageWriter message =
+        named(RTM_NEWLINK, CREATED, name)
+            .attributeU32(IFLA_LINK, parent)
+            .attributeU32(IFLA_NET_NS_FD, namespaceFd);
+    int info = message.begin(IFLA_LINKINFO);
+    return message.attributeString(IFLA_INFO_KIND, "macvlan").end(info);
+  }
+
   static MessageWriter delete(String name) {
     return named(RTM_DELLINK, ACKED, name);
   }

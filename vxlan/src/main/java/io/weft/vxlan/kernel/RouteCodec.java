@@ -70,6 +70,7 @@ final class RouteCodec {
     InetAddress source = route.source();
     int flags = put ? Netlink.CREATE | Netlink.REPLACE : 0;
     boolean local = route.table() == Route.LOCAL_TABLE;
+    int localType = put ? RTN_LOCAL : 0; // a removal also matches a broadcast route
     int unicastScope = via == null && route.protocol() != Route.PROTECTED ? RT_SCOPE_LINK : 0;
     int scope = local ? RT_SCOPE_HOST : unicastScope;
     MessageWriter message =
@@ -77,7 +78,7 @@ final class RouteCodec {
             .zeros(3)
             .u8(route.protocol())
             .u8(put ? scope : RT_SCOPE_NOWHERE)
-            .u8(local ? RTN_LOCAL : RTN_UNICAST)
+            .u8(local ? localType : RTN_UNICAST)
             .u32(via != null && route.protocol() == Route.PROTOCOL ? RTNH_F_ONLINK : 0)
             .attributeU32(RTA_TABLE, route.table())
             .attributeU32(RTA_PRIORITY, route.metric())

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 
 /** A per-interface setting; the device may be {@code all} or {@code default}. */
 public record Sysctl(boolean ipv6, String device, String name) {
-  public static final String UNICAST_PROBES = "ucast_solicit";
+
   public static final String PROXY_DELAY = "proxy_delay";
   private static final String THRESHOLD = "gc_thresh";
 
@@ -43,8 +43,7 @@ public record Sysctl(boolean ipv6, String device, String name) {
   }
 
   private Path path() {
-    boolean neighbours =
-        name.startsWith(THRESHOLD) || name.equals(UNICAST_PROBES) || name.equals(PROXY_DELAY);
+    boolean neighbours = name.startsWith(THRESHOLD) || name.equals(PROXY_DELAY);
     String group = neighbours ? "neigh" : "conf";
     return Path.of("/proc/sys/net", ipv6 ? "ipv6" : "ipv4", group, device, name);
   }

@@ -239,6 +239,8 @@ public final class ModelKernel implements Kernel {
         applyToEntries(change);
       }
       case KernelChange.ProxyNeighbour _ -> require(device);
+      case KernelChange.CreateMacvlan _, KernelChange.SetAlias _ ->
+          throw new UnsupportedOperationException("the model has no Docker router");
       case KernelChange.PutFdb _ -> {
         requireKind(device, LinkState.VXLAN);
         applyToEntries(change);

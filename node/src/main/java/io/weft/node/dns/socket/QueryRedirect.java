@@ -12,6 +12,7 @@ import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.KernelIds;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -36,8 +37,8 @@ public final class QueryRedirect {
   private static final int CLOSED_PORT = 1;
   private static final String ZONE_CHAIN = "set-zone";
   private static final String NAT_CHAIN = "to-weft";
-  private static final int BEFORE_CONNTRACK = -300;
-  private static final int BEFORE_DOCKER_DNAT = -110;
+  static final int BEFORE_CONNTRACK = -300;
+  static final int BEFORE_DOCKER_DNAT = -110;
   private static final int TCP = 6;
   private static final int UDP = 17;
 
@@ -118,6 +119,7 @@ public final class QueryRedirect {
           if (queries) {
             redirectQueries(table, UDP, udp);
             redirectQueries(table, TCP, tcp);
+            MovedResolver.follow(table, priority, Map.of(UDP, udp, TCP, tcp));
           }
           if (queries && priority < 0) {
             refuseWithoutAgent(table);

@@ -1,11 +1,9 @@
 package io.weft.node.resource.explain;
 
 import io.weft.linux.ip.IpAddress;
-import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.StepView;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Network;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.FdbEntry;
 import io.weft.vxlan.kernel.InterfaceAddress;
@@ -66,37 +64,6 @@ final class KernelChecks {
                 "run 'ip link set %s mtu %d' there".formatted(link.name(), port.mtu()));
       }
       return step.met("%s is up, MTU %d".formatted(name, link.mtu()));
-    }
-  }
-
-  /** Describes an interface on docker_gwbridge. It blocks no traffic, so the step passes. */
-  static Optional<StepView> secondInterface(
-      NetworkNamespace namespace, String name, Optional<Network> network) {
-    try (Kernel host = LinuxKernel.open();
-        Kernel inside = LinuxKernel.open(namespace)) {
-      List<IpPrefix> bridge =
-          host.addresses().stream()
-              .filter(own -> own.device().equals("docker_gwbridge") && !own.prefix().isIpv6())
-              .map(InterfaceAddress::prefix)
-              .toList();
-      return inside.addresses().stream()
-          .filter(
-              own ->
-                  !bridge.contains(own.prefix())
-                      && bridge.stream().anyMatch(own.prefix()::overlaps))
-          .findFirst()
-          .flatMap(
-              own ->
-                  network.map(
-                      n ->
-                          new Expectation(
-                                  "own-address",
-                                  "software in " + name + " announces its Weft address")
-                              .met(
-                                  ("%s also has %s on %s, which other hosts cannot reach; if clustered software announces it,"
-                                          + " run 'weft network update %s --docker-interfaces hidden' and restart the container")
-                                      .formatted(
-                                          name, own.prefix().ip(), own.device(), n.name()))));
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Runs a {@link CheckRequest} on this host. */
 final class LocalChecks {
@@ -94,11 +93,7 @@ final class LocalChecks {
     SocketChecks sockets = new SocketChecks(self.name(), address, port);
     return switch (request.kind()) {
       case INTERFACE ->
-          CheckResponse.of(
-              Stream.concat(
-                      Stream.of(KernelChecks.iface(namespace, record(self), address)),
-                      KernelChecks.secondInterface(namespace, self.name(), network).stream())
-                  .toList());
+          CheckResponse.of(List.of(KernelChecks.iface(namespace, record(self), address)));
       case ENTRIES ->
           CheckResponse.of(KernelChecks.entries(record(Objects.requireNonNull(other)), address));
       case ROUTE -> CheckResponse.of(namespace.call(() -> sockets.route(overlay)));

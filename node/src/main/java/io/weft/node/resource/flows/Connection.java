@@ -1,7 +1,6 @@
 package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample.Arrival;
-import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.overlay.policy.ContainerPorts;
 import io.weft.overlay.policy.Party;
@@ -145,11 +144,16 @@ record Connection(
   }
 
   private Verdict throughDocker(NetworkPolicies policies, boolean audit) {
-    IpAddress client = arrival == Arrival.PROXIED ? null : from.address();
+
     return new Verdict(
         new Verdict.Decision(true, List.of(), 0, "the client is outside"),
         ContainerPorts.decide(
-            policies, audit, Objects.requireNonNull(to.endpoint()), client, port));
+            policies,
+            audit,
+            Objects.requireNonNull(to.endpoint()),
+            from.address(),
+            arrival == Arrival.PROXIED,
+            port));
   }
 
   private Verdict enforcedIn(NetworkPolicies policies) {

@@ -139,7 +139,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
                 // Without a pause, because a short job's interfaces are about to go.
                 log.take(
                         this::noteLoss,
-                        dns -> dnsResponses.accept(enforcer.portOf(dns.device()), dns.message()))
+                        dns -> dnsResponses.accept(portOf(dns.device()), dns.message()))
                     .forEach(sample -> queue.addSample(atPort(sample)));
                 return PollThread.FOREVER;
               });
@@ -156,10 +156,12 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   private FlowQueue.Sample atPort(FlowSample sample) {
-    boolean proxied =
-        sample.arrival() == Arrival.PUBLISHED && enforcer.isDockerBridge(sample.source());
-    return arrived(
-        enforcer.portOf(sample.device()), proxied ? sample.arriving(Arrival.PROXIED) : sample);
+    return arrived(portOf(sample.device()), sample);
+  }
+
+  /** The bridge port of a gateway link's endpoint, or else the device itself. */
+  private static String portOf(String device) {
+    return DeviceNames.isGateway(device) ? DeviceNames.portOfGateway(device) : device;
   }
 
   private FlowQueue.Sample arrived(String port, FlowSample sample) {
@@ -167,20 +169,17 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   }
 
   /**
-   * Records a sample, or defers it while its port's owner is unknown. A container can send through
-   * its second interface before the agent has discovered that interface.
+   * Records a sample, or defers it while its port's owner is unknown. A port can send before the
+   * core has planned it.
    */
   private void addOrDefer(FlowNames names, FlowQueue.Sample sample) {
-    String port = enforcer.portOf(sample.port());
-    boolean foreign = enforcer.isForeign(port);
-    if (!port.isEmpty()
-        && !names.knows(port)
+    if (!sample.port().isEmpty()
+        && !names.knows(sample.port())
         && System.nanoTime() - sample.nanos() < DISCOVERY.toNanos()) {
-      undiscovered |= !foreign && sample.packet().denied() == null;
+      undiscovered |= sample.packet().denied() == null;
       queue.addSample(sample);
-    } else if (!foreign) {
-      addSample(
-          names, new FlowQueue.Sample(port, sample.packet(), sample.endpoints(), sample.nanos()));
+    } else {
+      addSample(names, sample);
     }
   }
 

@@ -21,6 +21,7 @@ import io.weft.overlay.registry.PolicyIndex;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.PortRange;
+import io.weft.vxlan.desired.RouterAddresses;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -88,6 +89,14 @@ final class FlowNames {
         .findFirst();
   }
 
+  /**
+   * Whether the address is the Docker router's, which hides the host and docker-proxy's clients.
+   */
+  boolean isRouter(InetAddress ip) {
+    return registered.stream()
+        .anyMatch(network -> RouterAddresses.all(network.subnets()).contains(ip));
+  }
+
   boolean knows(String port) {
     return origins.computeIfAbsent(port, this::origin).isPresent();
   }
@@ -131,7 +140,7 @@ final class FlowNames {
     boolean outbound =
         to.endpoint() != null
             ? to.selectable() == null
-            : networkOf(ip).isEmpty() && !ip.isMulticastAddress();
+            : (networkOf(ip).isEmpty() || isRouter(ip)) && !ip.isMulticastAddress();
     return sender == null || !outbound
         ? flow
         : flow.among(
@@ -194,10 +203,8 @@ final class FlowNames {
   private Optional<Described> describePublished(
       long index, Origin origin, FlowSample sample, Snapshot then) {
     EndpointRecord receiver = origin.sender();
-    if (receiver == null
-        || (sample.denied() != null && receiver.ips().contains(sample.destination()))) {
-      // It came through Weft's gateway, where the usual ingress rules decide.
-      return Optional.of(describe(index, new Origin(origin.network(), null), sample, then));
+    if (receiver == null) {
+      return Optional.empty();
     }
     PortRange port = port(sample);
     // A late reply looks like a new datagram, but does not go to an exposed port.
@@ -210,7 +217,14 @@ final class FlowNames {
     BiFunction<String, Party, Connection> toContainer =
         (network, to) ->
             new Connection(
-                network, client, to, sample.protocol(), port, false, List.of(), sample.arrival());
+                network,
+                client,
+                to,
+                sample.protocol(),
+                port,
+                false,
+                List.of(),
+                isRouter(sample.source()) ? Arrival.PROXIED : Arrival.PUBLISHED);
     // Of a container's networks, those that filter its ports decide.
     List<Connection> filtering =
         inNetworksOf(then.containers().getOrDefault(receiver.id(), List.of()), toContainer).stream()

@@ -54,14 +54,14 @@ final class OpenConnections {
           || FlowNames.isGranted(record, IpAddress.of(peer.local()));
     }
     return endpoint.owner().runtime() != Owner.Kind.HOST
-        && names.networkOf(peer.remote()).isEmpty();
+        && (names.networkOf(peer.remote()).isEmpty() || names.isRouter(peer.remote()));
   }
 
   private static FlowSample sample(
       EndpointRecord endpoint, SocketTable.TcpPeer peer, FlowNames names) {
     int tcp = PortRange.Protocol.TCP.number();
     if (peer.inbound()
-        && names.networkOf(peer.remote()).isEmpty()
+        && (names.networkOf(peer.remote()).isEmpty() || names.isRouter(peer.remote()))
         && PublishedPort.leadsTo(
             endpoint.labels(), new PortRange(PortRange.Protocol.TCP, peer.port(), peer.port()))) {
       return new FlowSample(

@@ -52,7 +52,8 @@ public enum Capability {
   PUBLISHED_FILTER(6, "'filterPublished' in a policy"),
   WORKLOAD_IDENTITIES(6, "a workload identity"),
   CONNECTION_LIMITS(6, "a connection limit"),
-  HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'");
+  HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'"),
+  DOCKER_ROUTER(7, "the Docker router");
 
   private final int level;
   private final String description;

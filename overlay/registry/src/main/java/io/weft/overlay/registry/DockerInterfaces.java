@@ -1,22 +1,25 @@
 package io.weft.overlay.registry;
 
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** How many interfaces a network gives a Docker container when it starts. */
+/** How a network's Docker containers reach the outside. */
 public enum DockerInterfaces {
-  /** A second interface, on {@code docker_gwbridge}, has the default route and published ports. */
+  /** The value of a pool, and a mode of old logs and snapshots. It acts as {@link #HIDDEN}. */
   TWO,
-  /** Two interfaces for a container that publishes ports, and one for any other. */
+  /** A mode of old logs and snapshots. It acts as {@link #HIDDEN}. */
   AUTO,
-  /** One interface, with a default route through Weft's gateway. Weft publishes the ports. */
+  /** Through Weft's gateway. Weft publishes the ports. */
   ONE,
-  /** As {@link #TWO}, but programs see only the Weft address. */
+  /**
+   * Through the Docker router, and so through {@code docker_gwbridge}. Docker publishes the ports.
+   */
   HIDDEN;
 
   /** The values, for messages. */
-  public static final String CHOICES = "hidden, one, two or auto";
+  public static final String CHOICES =
+      "hidden or one (replace 'two' and 'auto' with 'hidden', or omit the setting)";
 
   /** The setting of a new network that names none. */
   public static DockerInterfaces defaultFor(NetworkKind kind, int featureLevel) {
@@ -34,8 +37,8 @@ public enum DockerInterfaces {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The setting with this {@link #text}. */
+  /** The mode with this {@link #text}, if users can choose it. */
   public static Optional<DockerInterfaces> of(String text) {
-    return Arrays.stream(values()).filter(value -> value.text().equals(text)).findFirst();
+    return Stream.of(HIDDEN, ONE).filter(value -> value.text().equals(text)).findFirst();
   }
 }

@@ -2,8 +2,6 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
-import io.weft.node.api.ApiException;
-import io.weft.node.api.HttpExchange;
 import io.weft.overlay.endpoint.AddressClaim;
 import io.weft.overlay.endpoint.Claimant;
 import io.weft.overlay.endpoint.EndpointRequest;
@@ -11,62 +9,42 @@ import io.weft.overlay.endpoint.LifecycleView;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.runtimes.docker.agent.ControlPlane;
-import io.weft.runtimes.docker.engine.Engine;
+import io.weft.runtimes.docker.engine.EngineEvent;
 import io.weft.runtimes.docker.engine.Pool;
 import io.weft.runtimes.docker.networks.Bindings;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Follows the engine's events, and records which container has which address. Thread-safe. */
-public final class ClaimTracker implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClaimTracker.class);
+/**
+ * Records which container has which address, from what {@link EngineFollower} sees. Thread-safe.
+ */
+public final class ClaimTracker {
+
   private static final String COMPOSE = "com.docker.compose.";
   private static final Duration CREATE_TO_START = Duration.ofSeconds(2);
-  private static final int MAX_INSPECTIONS = 16;
-  private static final int HISTORY_MILLIS = 3_000;
-
-  /** More events than the engine buffers for a subscriber, and so more than a stream can lag. */
-  private static final int REMEMBERED_EVENTS = 2_048;
 
   private final ControlPlane control;
-  private final Engine engine;
+
   private final Bindings bindings;
 
-  /** Runs inspections in the background, since each blocks until its container has started. */
-  private final ExecutorService inspector =
-      Executors.newFixedThreadPool(MAX_INSPECTIONS, Thread.ofVirtual().factory());
-
-  /** The latest pending inspection of each container. */
-  private final Map<String, Object> pending = new ConcurrentHashMap<>();
+  /** The containers whose next inspection may show new addresses. */
+  private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
   /** The containers that have never started and have a claimant's name, keyed by that name. */
   private final Map<String, Claimant> replacements = new ConcurrentHashMap<>();
 
   /** Each endpoint's container, in case no inspection sees its addresses. */
   private final Map<Owner, Joined> joined = new ConcurrentHashMap<>();
-
-  /** The latest events, since one may come from both the stream and {@link #catchUp}. */
-  private final SequencedSet<String> applied = new LinkedHashSet<>();
-
-  /** The time up to which events are applied; null before the first {@link #resync}. */
-  private @Nullable Instant appliedUntil;
 
   private volatile long newUntilNanos = System.nanoTime();
 
@@ -77,23 +55,14 @@ public final class ClaimTracker implements AutoCloseable {
     }
   }
 
-  public ClaimTracker(ControlPlane control, Engine engine, Bindings bindings) {
+  public ClaimTracker(ControlPlane control, Bindings bindings) {
     this.control = control;
-    this.engine = engine;
     this.bindings = bindings;
   }
 
-  /** Catches up with what happened while there was no event stream. */
-  public synchronized void resync() {
-    appliedUntil = Instant.now();
+  /** Starts over from a listing of all containers, and returns those to inspect. */
+  Set<String> resync(JsonNode containers) {
     replacements.clear();
-    JsonNode containers;
-    try {
-      containers = engine.all();
-    } catch (IOException | ApiException e) {
-      LOG.warn("event=docker-claims-stale cause=\"{}\"", e.getMessage());
-      return;
-    }
     Map<String, Claimant> missing = new HashMap<>();
     claimants().stream().filter(c -> !c.isRemoved()).forEach(c -> missing.put(c.id(), c));
     for (JsonNode container : containers) {
@@ -106,57 +75,25 @@ public final class ClaimTracker implements AutoCloseable {
           .at("/NetworkSettings/Networks")
           .valueStream()
           .anyMatch(n -> binding(n) != null && !n.path("IPAddress").asText().isEmpty())) {
-        inspectLater(id);
+        pending.add(id);
       }
     }
     missing.values().forEach(this::removed);
+    return pending();
   }
 
-  /**
-   * Applies the events that the stream has not delivered yet. Driver calls use another connection,
-   * so an address request can overtake the events that say which container it is for.
-   */
-  void catchUp() {
-    Instant since;
-    synchronized (this) { // waits for a resync or an event in progress
-      since = appliedUntil;
-    }
-    if (since == null) {
-      resync();
-      return;
-    }
-    try (HttpExchange history = engine.history(since, "connect", "create", "start", "destroy")) {
-      for (String line; (line = history.readLine(HISTORY_MILLIS)) != null; ) {
-        observe(line);
-      }
-    } catch (IOException e) {
-      LOG.warn("event=docker-claims-stale cause=\"{}\"", e.getMessage());
-    }
-  }
-
-  /** Takes a line of the engine's event stream. */
-  public synchronized void observe(String line) throws IOException {
-    JsonNode event = Engine.JSON.readTree(line);
-    String id = event.at("/Actor/ID").asText();
-    JsonNode attributes = event.at("/Actor/Attributes");
-    String name = stableName(attributes.path("name").asText(), attributes);
-    String kind = event.path("Type").asText() + " " + event.path("Action").asText();
-    Instant time = Instant.EPOCH.plusNanos(event.path("timeNano").asLong());
-    if (id.isEmpty() || !applied.add(time + " " + kind + " " + id)) {
-      return;
-    }
-    if (applied.size() > REMEMBERED_EVENTS) {
-      applied.removeFirst();
-    }
-    appliedUntil = time;
-    switch (kind) {
+  /** Takes an event, and returns whether its container must be inspected. */
+  boolean observe(EngineEvent event) {
+    String id = event.container();
+    String name = stableName(event.attributes().path("name").asText(), event.attributes());
+    switch (event.kind()) {
       case "network connect" -> {
-        if (bindings.all().containsKey(id)) {
-          inspectLater(attributes.path("container").asText());
+        if (bindings.all().containsKey(event.id())) {
+          pending.add(id);
         }
       }
       case "container create" -> {
-        long ageNanos = Math.max(0, Duration.between(time, Instant.now()).toNanos());
+        long ageNanos = Math.max(0, Duration.between(event.time(), Instant.now()).toNanos());
         newUntilNanos = System.nanoTime() - ageNanos + CREATE_TO_START.toNanos();
         created(id, name);
       }
@@ -167,12 +104,13 @@ public final class ClaimTracker implements AutoCloseable {
       case "container destroy" -> removed(new Claimant(Owner.Kind.DOCKER, id, name));
       default -> {}
     }
+    return pending.contains(id);
   }
 
   private void created(String id, String name) {
     if (claimants().stream().anyMatch(c -> c.name().equals(name))) {
       replacements.put(name, new Claimant(Owner.Kind.DOCKER, id, name));
-      inspectLater(id);
+      pending.add(id);
     }
   }
 
@@ -231,7 +169,7 @@ public final class ClaimTracker implements AutoCloseable {
 
   /** The containers whose claims may be out of date. */
   Set<String> pending() {
-    return Set.copyOf(pending.keySet());
+    return Set.copyOf(pending);
   }
 
   /** Whether a container was just created and has not started yet. */
@@ -261,30 +199,23 @@ public final class ClaimTracker implements AutoCloseable {
         .toList();
   }
 
-  private void inspectLater(String id) {
-    Object inspection = new Object();
-    pending.put(id, inspection);
-    inspector.execute(
-        () -> {
-          try {
-            record(engine.inspect(id));
-          } catch (IOException | ApiException e) {
-            LOG.debug("event=docker-claim-skipped container={}", id, e);
-          } finally {
-            pending.remove(id, inspection);
-          }
-        });
+  /**
+   * Records a container's address claims. The follower's lock keeps a claim from following its
+   * container's removal.
+   *
+   * @param last false if another inspection follows
+   */
+  void inspected(String id, JsonNode container, boolean last) {
+    if (pending.contains(id) && container.has("Id")) {
+      record(container);
+    }
+    if (last) {
+      pending.remove(id);
+    }
   }
 
-  /**
-   * Records a container's address claims. They are queued under the lock, so that a claim cannot
-   * follow its container's removal.
-   */
-  private synchronized void record(JsonNode container) {
+  private void record(JsonNode container) {
     Claimant described = claimant(container, false);
-    if (!pending.containsKey(described.id())) {
-      return;
-    }
     replacements.computeIfPresent(
         described.name(), (_, known) -> known.id().equals(described.id()) ? described : known);
     for (JsonNode network : container.at("/NetworkSettings/Networks")) {
@@ -319,15 +250,10 @@ public final class ClaimTracker implements AutoCloseable {
         container.path("HostsPath").asText(""));
   }
 
-  private synchronized void removed(Claimant container) {
+  private void removed(Claimant container) {
     pending.remove(container.id());
     joined.values().removeIf(j -> j.containerId().equals(container.id()));
     replacements.values().removeIf(c -> c.id().equals(container.id()));
     var _ = control.step(_ -> new EndpointRequest.ContainerRemoved(container));
-  }
-
-  @Override
-  public void close() {
-    inspector.shutdownNow();
   }
 }

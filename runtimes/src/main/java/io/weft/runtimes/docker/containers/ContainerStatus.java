@@ -2,24 +2,35 @@ package io.weft.runtimes.docker.containers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** A listed container's state and health. Older engines list health only as text. */
-enum ContainerStatus {
+/** A container's state and health. */
+public enum ContainerStatus {
   STOPPED,
   PAUSED,
   STARTING,
   UNHEALTHY,
+
   /** Running, with a passing health check or none. */
   READY;
 
-  static ContainerStatus of(JsonNode container) {
-    String state = container.path("State").asText();
+  static ContainerStatus ofInspection(JsonNode state) {
+    return of(state.path("Status").asText(), state.at("/Health/Status").asText());
+  }
+
+  /** Older engines list health only as text. */
+  static ContainerStatus ofSummary(JsonNode summary) {
+    return of(
+        summary.path("State").asText(),
+        summary.path("Status").asText().replaceFirst(".*\\((health: )?(\\w+)\\)$", "$2"));
+  }
+
+  private static ContainerStatus of(String state, String health) {
     if (!state.equals("running")) {
       return state.equals("paused") ? PAUSED : STOPPED;
     }
-    String text = container.path("Status").asText();
-    if (text.endsWith("(unhealthy)")) {
-      return UNHEALTHY;
-    }
-    return text.endsWith("(health: starting)") ? STARTING : READY;
+    return switch (health) {
+      case "unhealthy" -> UNHEALTHY;
+      case "starting" -> STARTING;
+      default -> READY;
+    };
   }
 }

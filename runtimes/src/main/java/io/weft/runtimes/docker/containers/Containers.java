@@ -5,25 +5,19 @@ import io.weft.node.api.ApiException;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.Owner;
-import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
-import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Containers {
-  /**
-   * A container's metadata from the engine.
-   *
-   * @param complete whether it comes from an inspection, which is possible once it has started
-   */
-  record Description(String containerId, Metadata metadata, boolean complete) {}
+
+  /** A container's metadata, as one of its endpoints publishes it. */
+  record Description(String containerId, Metadata metadata) {}
 
   private static final int SHORT_ID_DIGITS = 12;
   private static final int JOIN_MILLIS = 3_000;
@@ -52,19 +43,17 @@ public final class Containers {
   private final BooleanSupplier engineReady;
   private final DiscoveredContainers discovered;
   private final ClaimTracker claims;
-  private final Predicate<String> isWeftNetwork;
-  private final Map<Owner, Description> known = new ConcurrentHashMap<>();
+  private final Inspector inspector;
 
-  /** The endpoints whose containers must be inspected again. */
-  private final Set<Owner> reconnected = ConcurrentHashMap.newKeySet();
+  private final Map<Owner, Description> known = new ConcurrentHashMap<>();
 
   public Containers(
       Engine engine,
       BooleanSupplier engineReady,
       DiscoveredContainers discovered,
       ClaimTracker claims,
-      Predicate<String> isWeftNetwork) {
-    this.isWeftNetwork = isWeftNetwork;
+      Inspector inspector) {
+    this.inspector = inspector;
     this.claims = claims;
     this.discovered = discovered;
     this.engine = engine;
@@ -85,12 +74,20 @@ public final class Containers {
           }
           StartingContainer container = read(summary.path("Id").asText());
           claims.joined(owner, summary);
-          remember(owner, partial(name, summary, storedAliases(container, network)));
+          known.put(
+              owner,
+              new Description(
+                  container.id(),
+                  new Metadata(
+                      name,
+                      inspector.labels(summary.path("Labels"), summary.path("ImageID").asText()),
+                      storedAliases(container, network),
+                      List.of())));
           return Optional.of(container);
         }
       }
     } catch (IOException | ApiException _) {
-      // The controller retries.
+      // The table supplies them once the container runs.
     }
     return Optional.empty();
   }
@@ -190,161 +187,33 @@ public final class Containers {
     }
   }
 
-  /**
-   * Takes a line of the engine's event stream. A change of networks can move the published ports.
-   */
-  public void observe(String line) throws IOException {
-    JsonNode event = Engine.JSON.readTree(line);
-    if (event.isEmpty() || event.path("Action").asText().endsWith("connect")) {
-      String id = event.at("/Actor/Attributes/container").asText();
-      known.forEach(
-          (owner, old) -> {
-            if (event.isEmpty() || old.containerId().equals(id)) {
-              reconnected.add(owner);
-            }
-          });
-    }
-  }
-
-  /** Rereads what can change while a container runs. Returns false if that is still to do. */
-  boolean update() throws IOException {
-    reconnected.retainAll(known.keySet());
-    return discovered.reconcile();
-  }
-
-  /** Returns the metadata available so far; null if no container has this name. */
-  @Nullable Description describe(Owner owner, String name) throws IOException {
-    Description cached = cached(owner);
-    if (!reconnected.remove(owner)
-        && cached != null
-        && cached.complete()
-        && cached.metadata().name().equals(name)) {
-      return cached;
-    }
-    JsonNode summary = engine.container(name, Engine.TIMEOUT_MILLIS).orElse(null);
-    if (summary == null) {
-      return null;
-    }
-    Description partial =
-        partial(name, summary, cached == null ? List.of() : cached.metadata().aliases());
-    if (settings(summary, owner).isMissingNode()) {
-      return remember(owner, partial); // inspecting would block until it has started
-    }
-    JsonNode details = engine.inspect(summary.path("Id").asText());
-    JsonNode settings = settings(details, owner);
-    List<String> aliases =
-        Stream.of("Aliases", "DNSNames")
-            .flatMap(key -> settings.path(key).valueStream())
-            .map(JsonNode::asText)
-            .toList();
-    return remember(
+  /** Replaces what a Join found with what the container's inspection shows. */
+  void describe(Owner owner, Container container) {
+    Metadata all = container.metadata();
+    known.put(
         owner,
         new Description(
-            partial.containerId(),
+            container.id(),
             new Metadata(
-                name,
-                PortLabels.addTo(partial.metadata().labels(), details, isWeftNetwork),
-                aliases,
-                ports(details)),
-            !settings.isMissingNode()));
-  }
-
-  private static List<PortRange> ports(JsonNode details) {
-    List<PortRange> ports = new ArrayList<>();
-    for (Map.Entry<String, JsonNode> exposed : details.at("/Config/ExposedPorts").properties()) {
-      String[] parts = (exposed.getKey() + "/tcp").split("/", -1);
-      try {
-        ports.add(PortRange.parse(parts[1] + "/" + parts[0]));
-      } catch (IllegalArgumentException _) {
-        // SCTP and port 0 get no SRV record.
-      }
-    }
-    return ports;
-  }
-
-  private static JsonNode settings(JsonNode container, Owner owner) {
-    return container
-        .at("/NetworkSettings/Networks")
-        .valueStream()
-        .filter(n -> n.path("EndpointID").asText().equals(owner.id()))
-        .findFirst()
-        .orElse(Engine.JSON.missingNode());
-  }
-
-  private Description partial(String name, JsonNode summary, List<String> aliases)
-      throws IOException {
-    SortedMap<String, String> labels = labels(summary);
-    for (String key : WeftLabels.BANDWIDTH) {
-      if (labels.containsKey(key) && isInherited(summary, key)) {
-        labels.put(WeftLabels.fromImage(key), labels.remove(key));
-      }
-    }
-    return new Description(
-        summary.path("Id").asText(), new Metadata(name, labels, aliases, List.of()), false);
-  }
-
-  /**
-   * Whether a label comes from the container's image. Docker merges an image's labels into the
-   * container's, so only a different value is known to be the user's.
-   */
-  private boolean isInherited(JsonNode summary, String key) throws IOException {
-    try {
-      JsonNode image = engine.image(summary.path("ImageID").asText(), JOIN_MILLIS);
-      return image.at("/Config/Labels").path(key).equals(summary.path("Labels").path(key));
-    } catch (ApiException _) {
-      return true; // the image was removed
-    }
-  }
-
-  static SortedMap<String, String> labels(JsonNode summary) {
-    SortedMap<String, String> labels = new TreeMap<>();
-    summary.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
-    return labels;
-  }
-
-  private Description remember(Owner owner, Description description) {
-    known.put(owner, description);
-    return discovered.annotate(owner, description);
+                all.name(),
+                all.labels(),
+                container.aliases().getOrDefault(owner.id(), List.of()),
+                all.ports())));
   }
 
   @Nullable Description cached(Owner owner) {
     Description plain = known.get(owner);
-    return plain == null ? null : discovered.annotate(owner, plain);
-  }
-
-  /** The ID of an endpoint's container, if the engine has described it. */
-  public Optional<String> cachedId(Owner owner) {
-    return Optional.ofNullable(known.get(owner)).map(Description::containerId);
+    return plain == null
+        ? null
+        : new Description(plain.containerId(), discovered.annotate(owner, plain.metadata()));
   }
 
   /** The ID of a joined endpoint's container, also while the engine boots. */
   String idOf(LocalEndpoint endpoint) throws IOException {
-    Optional<String> id = cachedId(endpoint.owner());
-    return id.isPresent()
-        ? id.get()
+    Description description = known.get(endpoint.owner());
+    return description != null
+        ? description.containerId()
         : new ContainerIds(engine).containerIn(Path.of(endpoint.netns()));
-  }
-
-  /** A joined endpoint's container's access to its network; empty while unknown. */
-  public Optional<NetworkAccess> accessOf(LocalEndpoint endpoint) {
-    try {
-      return Optional.of(NetworkAccess.of(configurationOf(endpoint)));
-    } catch (IOException | ApiException _) {
-      return Optional.empty();
-    }
-  }
-
-  private JsonNode configurationOf(LocalEndpoint endpoint) throws IOException {
-    try {
-      return engine.stored(idOf(endpoint));
-    } catch (IOException e) {
-      // An agent in a container may not see the engine's files.
-      Description description = known.get(endpoint.owner());
-      if (description == null || !description.complete()) {
-        throw e;
-      }
-      return engine.inspect(description.containerId(), BOOT_MILLIS);
-    }
   }
 
   /** The endpoints that have a description. Removing one forgets it. */

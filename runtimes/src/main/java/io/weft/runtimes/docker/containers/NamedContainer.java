@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param sandbox the path of its network namespace
  * @param endpoints in the order in which Docker searches them
  */
-record NamedContainer(
+public record NamedContainer(
     String sandbox,
     String project,
     List<Endpoint> endpoints,

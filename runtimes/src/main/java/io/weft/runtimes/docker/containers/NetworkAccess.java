@@ -7,11 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
  *
  * @param netAdmin whether it can configure its interfaces and its firewall
  * @param ownStack whether its runtime, such as gVisor or Kata, copies the interfaces into another
- *     network stack. That stack lacks the namespace's NAT, and skips an interface without an
- *     address
+ *     network stack. That stack sees no later change in the namespace
  */
 public record NetworkAccess(boolean netAdmin, boolean ownStack) {
-  public static final NetworkAccess ORDINARY = new NetworkAccess(false, false);
 
   static NetworkAccess of(JsonNode details) {
     JsonNode config = details.path("HostConfig");

@@ -14,13 +14,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * Works out whether an address request, which names no container, is for one that had an address
  * before. Containers that start at the same moment can be mistaken for each other. Thread-safe.
  */
 public record ReturningContainers(
-    ControlPlane control, Engine engine, ClaimTracker tracker, BooleanSupplier engineReady) {
+    ControlPlane control,
+    Engine engine,
+    EngineFollower follower,
+    ClaimTracker tracker,
+    BooleanSupplier engineReady) {
   private static final int LIST_MILLIS = 3_000;
 
   /** An inspection that takes this long is waiting for the container's lock. */
@@ -35,7 +40,12 @@ public record ReturningContainers(
     }
     boolean booted = engineReady.getAsBoolean() || engine.hasClients();
     if (booted) {
-      tracker.catchUp();
+      try {
+        follower.catchUp();
+      } catch (IOException | ApiException e) {
+        LoggerFactory.getLogger(ReturningContainers.class)
+            .warn("event=docker-claims-stale cause=\"{}\"", e.getMessage());
+      }
     }
     Set<String> pending = tracker.pending();
     List<Candidate> candidates = candidates(network, ipv6);

@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +55,7 @@ public final class Sandboxes implements AutoCloseable {
 
   private final ControlPlane control;
   private final Containers containers;
-  private final ContainerNames names;
+  private final EngineFollower follower;
   private final SandboxPaths paths;
   private final DnsService dns;
   private final Kernel kernel = LinuxKernel.open();
@@ -64,11 +65,11 @@ public final class Sandboxes implements AutoCloseable {
   public Sandboxes(
       ControlPlane control,
       Containers containers,
-      ContainerNames names,
+      EngineFollower follower,
       SandboxPaths paths,
       DnsService dns) {
     this.paths = paths;
-    this.names = names;
+    this.follower = follower;
     this.control = control;
     this.containers = containers;
     this.dns = dns;
@@ -91,13 +92,13 @@ public final class Sandboxes implements AutoCloseable {
       String netns,
       Optional<StartingContainer> container,
       Map<String, String> storedLimits,
-      Runnable moved) {
+      Consumer<LocalEndpoint> moved) {
     dns.prepare();
     container.stream()
         .flatMap(found -> containers.linkLocalAddresses(found, owner.slot()).stream())
         .forEach(ip -> AttachmentOptions.requireAllowed(control, owner, ip));
     LocalEndpoint joined = advance(owner, netns, storedLimits);
-    container.ifPresent(found -> names.joined(found, joined));
+    container.ifPresent(found -> follower.joined(found, joined));
     watched.add(owner);
     serveDns(joined);
     Thread.ofPlatform().name("weft-docker-join").daemon().start(() -> watch(joined, moved));
@@ -127,13 +128,13 @@ public final class Sandboxes implements AutoCloseable {
     }
   }
 
-  private void watch(LocalEndpoint endpoint, Runnable moved) {
+  private void watch(LocalEndpoint endpoint, Consumer<LocalEndpoint> moved) {
     Owner owner = endpoint.owner();
     try {
       // The resolver comes first: the container's process starts right after the move.
       if (await(owner, () -> serveDns(endpoint) || isMoved(endpoint))
           && await(owner, () -> isMoved(endpoint))) {
-        moved.run();
+        moved.accept(endpoint);
         advance(owner, "");
       }
     } catch (InterruptedException | RuntimeException e) {

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -16,70 +15,39 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reports the labels that have no effect because their container shares another's network
  * namespace. The endpoint has only the owner's labels: applying a guest's limit or policy would
  * throttle or cut off the owner too.
  */
-final class SharedNamespaces {
+public final class SharedNamespaces {
   private static final int MAX_NAMED = 3;
-
-  /** A running container with {@code --network container:OWNER}. */
-  record Guest(String name, SortedMap<String, String> labels, String ownerName, JsonNode owner) {}
 
   private final ControlPlane control;
 
-  /** The containers that have connected to a network, but have yet to start. */
-  private final Set<String> connected = ConcurrentHashMap.newKeySet();
-
-  private volatile List<Guest> guests = List.of();
   private volatile Optional<Problem> problem = Optional.empty();
 
-  SharedNamespaces(ControlPlane control) {
+  public SharedNamespaces(ControlPlane control) {
     this.control = control;
   }
 
-  /**
-   * Whether an event of the engine may change the guests. Events omit the network mode, but only a
-   * guest starts without connecting to a network. Thread-safe.
-   */
-  boolean isAffectedBy(JsonNode event) {
-    String container = event.at("/Actor/Attributes/container").asText();
-    switch (event.path("Action").asText()) {
-      case "connect" -> connected.add(container);
-      case "disconnect" -> connected.remove(container);
-      case "start" -> {
-        return !connected.remove(event.at("/Actor/ID").asText());
-      }
-      case "die", "rename" -> {
-        return !guests.isEmpty();
-      }
-      default -> {}
-    }
-    return false;
-  }
-
-  void listed(List<Guest> running) {
-    guests = running;
-  }
-
   /** Compares the guests' labels with the current policies and services. */
-  void check() {
+  public void check(ContainerTable table) {
+    List<Container> guests =
+        table.all().stream().filter(c -> c.isRunning() && c.carrier().isPresent()).toList();
     List<LocalEndpoint> local = guests.isEmpty() ? List.of() : control.ownedBy(Owner.Kind.DOCKER);
     List<String> lines = new ArrayList<>();
-    for (Guest guest : guests) {
-      List<String> ids = guest.owner.at("/NetworkSettings/Networks").findValuesAsText("EndpointID");
+    for (Container guest : guests) {
+      Container owner = table.namespaceOwner(guest).orElse(guest);
       Set<String> keys = new TreeSet<>();
       local.stream()
-          .filter(endpoint -> ids.contains(endpoint.owner().id()))
-          .forEach(endpoint -> keys.addAll(ignored(guest, endpoint)));
+          .filter(endpoint -> owner.aliases().containsKey(endpoint.owner().id()))
+          .forEach(endpoint -> keys.addAll(ignored(guest.labels(), owner.labels(), endpoint)));
       if (!keys.isEmpty()) {
         lines.add(
             "container %s shares the network of %s, so its labels have no effect: %s"
-                .formatted(
-                    guest.name, guest.ownerName, InputText.excerpt(String.join(", ", keys))));
+                .formatted(guest.name(), owner.name(), InputText.excerpt(String.join(", ", keys))));
       }
     }
     String more = lines.size() > MAX_NAMED ? " (and " + (lines.size() - MAX_NAMED) + " more)" : "";
@@ -97,10 +65,10 @@ final class SharedNamespaces {
   }
 
   /** The keys of the labels that would count on the owner, and that the owner lacks. */
-  private Set<String> ignored(Guest guest, LocalEndpoint endpoint) {
-    SortedMap<String, String> own = Containers.labels(guest.owner);
+  private Set<String> ignored(
+      SortedMap<String, String> guest, SortedMap<String, String> own, LocalEndpoint endpoint) {
     SortedMap<String, String> merged = new TreeMap<>(own);
-    merged.putAll(guest.labels);
+    merged.putAll(guest);
     Set<String> keys =
         new TreeSet<>(
             MetadataBudget.required(
@@ -108,16 +76,13 @@ final class SharedNamespaces {
                     control.policiesOf(endpoint.record()),
                     control.read(ServiceQueries::labelUses))
                 .keySet());
-    guest.labels.keySet().stream()
-        .filter(key -> key.startsWith(WeftLabels.PREFIX))
-        .forEach(keys::add);
-    keys.removeIf(
-        key -> !guest.labels.containsKey(key) || guest.labels.get(key).equals(own.get(key)));
+    guest.keySet().stream().filter(key -> key.startsWith(WeftLabels.PREFIX)).forEach(keys::add);
+    keys.removeIf(key -> !guest.containsKey(key) || guest.get(key).equals(own.get(key)));
     return keys;
   }
 
   /** Thread-safe. */
-  Optional<Problem> problem() {
+  public Optional<Problem> problem() {
     return problem;
   }
 }

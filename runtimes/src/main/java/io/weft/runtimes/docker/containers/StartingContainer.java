@@ -18,12 +18,12 @@ public record StartingContainer(String id, JsonNode stored) {
   }
 
   /**
-   * Whether {@code docker_gwbridge} with a hidden address would not serve it: it has a network
-   * stack of its own, or a {@code gw_priority} that only a gateway can win with. Needs no API, but
-   * sees priorities only from the second start on, when the files have the networks' IDs.
+   * Whether it should avoid the router: it has a network stack of its own, or a {@code gw_priority}
+   * that only a gateway can win with. Needs no API, but sees priorities only from the second start
+   * on, when the files have the networks' IDs.
    */
   public boolean prefersGateway(String networkId, Predicate<String> isWeftNetwork) {
-    return NetworkAccess.of(stored).ownStack()
+    return hasOwnStack()
         || networks()
             .valueStream()
             .filter(own -> idOf(own).equals(networkId))
@@ -48,6 +48,10 @@ public record StartingContainer(String id, JsonNode stored) {
       }
     }
     return limits;
+  }
+
+  public boolean hasOwnStack() {
+    return NetworkAccess.of(stored).ownStack();
   }
 
   private static String idOf(JsonNode settings) {

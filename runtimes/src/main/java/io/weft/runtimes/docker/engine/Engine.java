@@ -33,6 +33,21 @@ public final class Engine {
 
   private static final int NOT_FOUND = 404;
   private static final int PING_MILLIS = 2_000;
+  private static final int START_MILLIS = 120_000;
+
+  private static final String[] ACTIONS = {
+    "create",
+    "destroy",
+    "connect",
+    "disconnect",
+    "start",
+    "die",
+    "rename",
+    "health_status",
+    "kill",
+    "pause",
+    "unpause"
+  };
 
   private final Path socket;
   private final EngineLocator locator;
@@ -130,6 +145,14 @@ public final class Engine {
     return release;
   }
 
+  /**
+   * Whether the engine is known to call the driver between adding a container's interfaces and
+   * starting its process, as it does from 28.1.
+   */
+  public boolean waitsForDriver() {
+    return release.matches("(28\\.[1-9]|29|[3-9][0-9]).*");
+  }
+
   /** Negotiates the API version and opens the event stream, one event per line. */
   public HttpExchange subscribe() throws IOException {
     reset();
@@ -140,28 +163,14 @@ public final class Engine {
             + Math.min(
                 minor(supported, "ApiVersion"),
                 Math.max(PREFERRED_MINOR, minor(supported, "MinAPIVersion")));
-    String query =
-        filter(
-            "event",
-            "create",
-            "destroy",
-            "connect",
-            "disconnect",
-            "start",
-            "die",
-            "rename",
-            "health_status",
-            "kill",
-            "pause",
-            "unpause");
-    return events(query);
+    return events(filter("event", ACTIONS));
   }
 
   /** The recent events that the engine still has, one per line. */
-  public HttpExchange history(Instant since, String... actions) throws IOException {
+  public HttpExchange history(Instant since) throws IOException {
     return events(
         "since=%s&until=%s&%s"
-            .formatted(timestamp(since), timestamp(Instant.now()), filter("event", actions)));
+            .formatted(timestamp(since), timestamp(Instant.now()), filter("event", ACTIONS)));
   }
 
   private static String timestamp(Instant time) {
@@ -209,6 +218,11 @@ public final class Engine {
     call("DELETE", "/networks/" + id, new byte[0], TIMEOUT_MILLIS);
   }
 
+  /** Starts a container, which calls this agent's driver meanwhile. */
+  public void start(String containerId) throws IOException {
+    call("POST", "/containers/" + containerId + "/start", new byte[0], START_MILLIS);
+  }
+
   /** A network's endpoints, including those of containers that are still starting. */
   public List<JsonNode> endpoints(String networkId, int timeoutMillis) throws IOException {
     return get("/networks/" + networkId, timeoutMillis).path("Containers").valueStream().toList();
@@ -220,11 +234,6 @@ public final class Engine {
         .valueStream()
         .filter(c -> c.path("Names").valueStream().anyMatch(n -> n.asText().equals("/" + name)))
         .findFirst();
-  }
-
-  /** The summaries of the running containers. */
-  public JsonNode running() throws IOException {
-    return get("/containers/json", TIMEOUT_MILLIS);
   }
 
   public JsonNode inspect(String containerId) throws IOException {

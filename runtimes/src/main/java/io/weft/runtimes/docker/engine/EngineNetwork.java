@@ -36,8 +36,7 @@ public record EngineNetwork(JsonNode json) {
     ComposeLabels.of(network).forEach(labels::put);
     ArrayNode config = spec.putObject("IPAM").put("Driver", DRIVER).putArray("Config");
     for (IpPrefix subnet : subnetsOf(network)) {
-      // Docker insists on a gateway. It is unused, so it gets the address that no endpoint can
-      // have.
+      // The router's address, which no endpoint can have.
       ObjectNode family =
           config
               .addObject()
@@ -178,6 +177,17 @@ public record EngineNetwork(JsonNode json) {
   private static IpPrefix range(JsonNode family) {
     String given = family.path("IPRange").asText("");
     return given.isEmpty() ? subnet(family) : Pool.cidr(given);
+  }
+
+  /** The gateways that {@code docker network inspect} shows. */
+  public List<IpAddress> gateways() {
+    return families().stream()
+        .map(
+            family ->
+                family.path("Gateway").asText("").isEmpty()
+                    ? Pool.defaultGateway(subnet(family))
+                    : Pool.address(family.path("Gateway").asText()))
+        .toList();
   }
 
   /** Gateways and auxiliary addresses, which no container may get. */

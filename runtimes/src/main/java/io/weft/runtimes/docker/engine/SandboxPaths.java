@@ -1,5 +1,6 @@
 package io.weft.runtimes.docker.engine;
 
+import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -42,14 +43,7 @@ public final class SandboxPaths {
 
   /** Whether a namespace is mounted on the path, which is an empty file until then. */
   public static boolean isNamespace(String netns) {
-    Path path = Path.of(netns);
-    try {
-      return Files.exists(path)
-          && Files.getAttribute(path, "unix:dev")
-              .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
-    } catch (IOException _) {
-      return false;
-    }
+    return NetworkNamespace.isMountedOn(Path.of(netns));
   }
 
   /** Translates a key. Returns a translated path, or an empty one, as it is. */

@@ -57,6 +57,11 @@ final class Mirrors {
     this.pending = pending;
   }
 
+  /** Whether an outdated mirror still has containers. */
+  boolean isOccupied() {
+    return !occupied.isEmpty();
+  }
+
   /** Whether the last pass postponed a mirror. */
   boolean isWaiting() {
     return waiting;

@@ -1,5 +1,6 @@
 package io.weft.runtimes.docker.networks;
 
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -15,6 +16,7 @@ import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.engine.Pool;
 import io.weft.runtimes.docker.networks.Bindings.Binding;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Reconciles networks both ways: Weft's are mirrored into the engine, and those that users create
@@ -52,6 +55,8 @@ public final class NetworkController {
   /** The failures of the last pass, by network name. */
   private volatile Map<String, String> problems = Map.of();
 
+  private volatile boolean occupied;
+  private volatile Map<String, List<IpAddress>> gateways = Map.of();
   private volatile long replacingUntilNanos = System.nanoTime();
 
   /** The engine's networks, those of them to remove, and failures by name. */
@@ -106,7 +111,29 @@ public final class NetworkController {
           }
         });
     problems = found;
+    occupied = mirrors.isOccupied();
     return !mirrors.isWaiting();
+  }
+
+  /**
+   * Whether the last pass left something that a container's removal could make possible.
+   * Thread-safe.
+   */
+  public boolean awaitsContainers() {
+    return occupied || !problems.isEmpty();
+  }
+
+  /** The gateways that the engine reports for a Weft network, as last listed. Thread-safe. */
+  public List<InetAddress> gatewaysOf(String networkId) {
+    return gateways.entrySet().stream()
+        .filter(
+            docker ->
+                Optional.ofNullable(bindings.all().get(docker.getKey()))
+                    .filter(binding -> binding.networkId().equals(networkId))
+                    .isPresent())
+        .flatMap(docker -> docker.getValue().stream())
+        .map(IpAddress::toInetAddress)
+        .toList();
   }
 
   /** Reports the first failure of the last pass. Thread-safe. */
@@ -146,6 +173,10 @@ public final class NetworkController {
     for (String id : unlisted.overdue(List.copyOf(missing))) {
       bindings.set(id, null);
     }
+    gateways =
+        listed.stream()
+            .filter(docker -> bindings.all().containsKey(docker.id()))
+            .collect(Collectors.toMap(EngineNetwork::id, EngineNetwork::gateways));
     return new Survey(listed, stale, found);
   }
 

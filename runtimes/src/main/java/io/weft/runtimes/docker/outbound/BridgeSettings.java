@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.runtimes.docker.engine.EngineNetwork;
+import io.weft.vxlan.desired.DeviceNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * @param existing the network's inspection, or the missing node
  */
 record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
-  static final String NAME = "docker_gwbridge";
+  static final String NAME = DeviceNames.DOCKER_BRIDGE;
 
   /** Lists the options that came from the defaults, and so change with them. */
   private static final String INHERITED_LABEL = "io.weft.inherited";
@@ -108,6 +109,16 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
 
   boolean inUse() {
     return !existing.path("Containers").isEmpty();
+  }
+
+  /** How to take everything off the network, so that the agent can replace it. */
+  String remedyIfInUse() {
+    String stop = "stop all containers in 'docker network inspect docker_gwbridge', ";
+    // Swarm lists its ingress sandbox as a container, but it cannot be stopped.
+    return existing.path("Containers").has("ingress-sbox")
+        ? stop
+            + "run 'docker network disconnect -f docker_gwbridge gateway_ingress-sbox' for Swarm, and restart Docker once this warning clears"
+        : stop + "then start them again";
   }
 
   /** Whether the existing network publishes ports on an address that the defaults exclude. */

@@ -16,27 +16,25 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.runtimes.docker.agent.ControlPlane;
-import io.weft.runtimes.docker.firewall.RuleCache;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.RouteTables;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Decides how a container leaves its network. If Join names Weft's gateway, the container has one
- * interface. Otherwise Docker adds a second one on {@code docker_gwbridge}, where it lists the
- * container's ports and the host's rules for Docker apply. Thread-safe.
+ * Decides how a container leaves its network. If Join names Weft's gateway, the default route leads
+ * there. Otherwise Docker attaches it to {@code docker_gwbridge}, where the router stands in for
+ * it. Thread-safe.
  */
 public final class DefaultRoutes implements AutoCloseable {
   static final String BINDINGS = "/Options/com.docker.network.portmap";
@@ -44,85 +42,51 @@ public final class DefaultRoutes implements AutoCloseable {
   /** The time to wait for the gateway. Docker gives up on a call after 30 s. */
   private static final long GATEWAY_SECONDS = 20;
 
-  /** How long after a Join the rules are kept up to date, even if no container is left. */
-  private static final long WARM_NANOS = TimeUnit.MINUTES.toNanos(1);
-
   private final ControlPlane control;
   private final GatewayBridge bridge;
-  private final RuleCache rules;
-
-  /** The containers that did not get what their network promises. */
-  private final Map<Owner, Problem> fallbacks = new ConcurrentHashMap<>();
+  private final OperatorRules rules = new OperatorRules();
 
   private volatile List<Problem> found = List.of();
-  private volatile long joinedNanos = System.nanoTime() - WARM_NANOS;
 
-  /** The callback asks for a {@link #reconcile} pass. */
-  public DefaultRoutes(ControlPlane control, GatewayBridge bridge, Runnable changed) {
-    rules = new RuleCache(changed);
+  public DefaultRoutes(ControlPlane control, GatewayBridge bridge) {
     this.control = control;
     this.bridge = bridge;
-  }
-
-  /**
-   * Whether a new endpoint's container must not see its address on {@code docker_gwbridge}. That
-   * includes one to which {@code auto} promises a single address, in case it cannot use the
-   * gateway.
-   */
-  public boolean hidesUplink(String networkId, JsonNode request) {
-    return network(networkId)
-        .filter(network -> network.kind() == NetworkKind.OVERLAY)
-        .map(
-            network ->
-                switch (network.dockerInterfaces()) {
-                  case HIDDEN -> true;
-                  case AUTO -> request.at(BINDINGS).isEmpty();
-                  case ONE, TWO -> false;
-                })
-        .orElse(false);
   }
 
   /**
    * Prepares a Join, and returns the next hops of the container's default routes, if any.
    *
    * @param outranked another driver's network that must not get the default route
-   * @param prefersGateway whether a {@code hidden} network must treat it as {@code auto} does
+   * @param prefersGateway whether it should avoid the router, unless it publishes ports
+   * @param needsGateway whether the router cannot serve it at all
    */
   public List<IpAddress> join(
-      Owner owner, JsonNode request, Optional<String> outranked, boolean prefersGateway) {
+      Owner owner,
+      JsonNode request,
+      Optional<String> outranked,
+      boolean prefersGateway,
+      boolean needsGateway) {
     Network network = find(owner).flatMap(e -> network(e.record().networkId())).orElse(null);
     if (network == null || network.kind() != NetworkKind.OVERLAY) {
       return List.of();
     }
-    DockerInterfaces mode = network.dockerInterfaces();
-    boolean publishes = !request.at(BINDINGS).isEmpty();
-    if (mode == DockerInterfaces.ONE || (mode != DockerInterfaces.TWO && !publishes)) {
-      joinedNanos = System.nanoTime();
-      FirewallGuard guard =
-          new FirewallGuard(
-              rules.current(),
-              network,
-              network.subnet6() != null && routesIpv6(request),
-              bridge.nat());
-      if (mode != DockerInterfaces.HIDDEN
-          || outranked.isPresent()
-          || prefersGateway
-          || guard.needsGateway()) {
-        try {
-          check(network);
-          Problem objection = guard.objection(publishes).orElse(null);
-          if (objection != null) {
-            throw refused(objection.message() + "; " + objection.remedy());
-          }
-          return route(owner, network, routesIpv6(request));
-        } catch (ApiException e) {
-          if (mode == DockerInterfaces.ONE) {
-            throw e;
-          }
-          if (mode == DockerInterfaces.AUTO) { // for 'hidden', reconcile reports the bypassed rule
-            fallbacks.put(owner, secondInterface(network, e));
-          }
-        }
+    if (network.dockerInterfaces() == DockerInterfaces.ONE) {
+      check(network);
+      return route(owner, network, routesIpv6(request));
+    }
+    // Only Docker can list a container's published ports, so such a container stays with it.
+    if (needsGateway
+        || (request.at(BINDINGS).isEmpty()
+            && (outranked.isPresent()
+                || prefersGateway
+                || naming(network).filter(match -> !match.outranked()).isPresent()))) {
+      try {
+        check(network);
+        return route(owner, network, routesIpv6(request));
+      } catch (ApiException e) {
+        if (needsGateway) {
+          throw e;
+        } // otherwise reconcile reports the bypassed rule
       }
     }
     if (outranked.isPresent()) {
@@ -132,15 +96,6 @@ public final class DefaultRoutes implements AutoCloseable {
     }
     bridge.admit(request);
     return List.of();
-  }
-
-  private static Problem secondInterface(Network network, ApiException cause) {
-    return Problem.warn(
-        "docker-two-interfaces",
-        "containers on '%s' got a second interface, on docker_gwbridge: %s"
-            .formatted(network.name(), cause.line()),
-        "remove the cause and restart them, or run 'weft network update %s --docker-interfaces hidden'"
-            .formatted(network.name()));
   }
 
   /** Throws if Weft's gateway would not do what {@code docker_gwbridge} does on this host. */
@@ -237,68 +192,66 @@ public final class DefaultRoutes implements AutoCloseable {
         .toList();
   }
 
-  /** Runs one pass, on the controller's thread. */
+  /**
+   * Finds out what the host's rules mean for the running containers. It may run firewall programs.
+   */
   public void reconcile() {
-    bridge.reconcile();
-    fallbacks
-        .keySet()
-        .removeIf(
-            owner ->
-                find(owner)
-                    .flatMap(e -> network(e.record().networkId()))
-                    .filter(
-                        n ->
-                            n.dockerInterfaces() == DockerInterfaces.AUTO
-                                || n.dockerInterfaces() == DockerInterfaces.ONE)
-                    .isEmpty());
-    found = inspectRules();
+    Map<String, Problem> problems = new LinkedHashMap<>();
+    for (LocalEndpoint endpoint :
+        control.ownedBy(Owner.Kind.DOCKER).stream()
+            .filter(e -> !e.netns().isEmpty())
+            .collect(
+                Collectors.toMap(
+                    e -> e.record().networkId() + e.usesDockerGateway(),
+                    e -> e,
+                    (first, _) -> first,
+                    TreeMap::new))
+            .values()) {
+      network(endpoint.record().networkId())
+          .filter(
+              n -> n.kind() == NetworkKind.OVERLAY && n.dockerInterfaces() != DockerInterfaces.ONE)
+          .stream()
+          .flatMap(
+              network ->
+                  Stream.concat(
+                      naming(network)
+                          .map(match -> missed(network, match.rule(), endpoint.usesDockerGateway()))
+                          .stream(),
+                      rules.unreadable().map(DefaultRoutes::unreadable).stream()))
+          .forEach(problem -> problems.putIfAbsent(problem.code(), problem));
+    }
+    found = List.copyOf(problems.values());
   }
 
-  /** What the host's rules mean for the running containers; one problem of each kind. */
-  private List<Problem> inspectRules() {
-    if (System.nanoTime() - joinedNanos < WARM_NANOS) {
-      var _ = rules.latest();
-    }
-    Map<String, Problem> problems = new LinkedHashMap<>();
-    Consumer<Problem> add = problem -> problems.putIfAbsent(problem.code(), problem);
-    Map<String, List<LocalEndpoint>> byNetwork =
-        control.ownedBy(Owner.Kind.DOCKER).stream()
-            .collect(
-                Collectors.groupingBy(
-                    e -> e.record().networkId(), TreeMap::new, Collectors.toList()));
-    byNetwork.forEach(
-        (id, endpoints) -> {
-          Network network = network(id).filter(n -> n.kind() == NetworkKind.OVERLAY).orElse(null);
-          boolean hidden = network != null && network.dockerInterfaces() == DockerInterfaces.HIDDEN;
-          List<LocalEndpoint> routed =
-              endpoints.stream().filter(LocalEndpoint::usesDockerGateway).toList();
-          boolean onBridge =
-              endpoints.stream()
-                  .anyMatch(
-                      e ->
-                          (hidden || e.options().hidesUplink())
-                              && !e.usesDockerGateway()
-                              && !e.netns().isEmpty());
-          if (network == null || (!hidden && !onBridge && routed.isEmpty())) {
-            return;
-          }
-          boolean ipv6 =
-              bridge.outbound().ipv6() || routed.stream().anyMatch(e -> !e.options().ipv4Only());
-          FirewallGuard guard = new FirewallGuard(rules.latest(), network, ipv6, bridge.nat());
-          if (!routed.isEmpty()) {
-            guard.bypassedOnGateway().ifPresent(add);
-            guard.gatewayKept().filter(_ -> hidden).ifPresent(add);
-          }
-          if (onBridge) {
-            guard.bypassedOnBridge().ifPresent(add);
-          }
-          guard.unreadable().ifPresent(add);
-        });
-    return List.copyOf(problems.values());
+  private Optional<OperatorRules.Match> naming(Network network) {
+    return rules.naming(network, bridge.nat().ipv4());
+  }
+
+  private static Problem missed(Network network, String rule, boolean onGateway) {
+    String remedy =
+        "add the same rule for docker_gwbridge (to filter forwarding, in DOCKER-USER; in firewalld, for the zone 'docker'), or run 'weft network update %s --docker-interfaces one'; then restart the containers"
+            .formatted(network.name());
+    return onGateway
+        ? Problem.warn(
+            "docker-gateway-kept",
+            "containers on '%s' use Weft's gateway, where no rule for docker_gwbridge applies, because that bridge would bypass the rule '%s'"
+                .formatted(network.name(), rule),
+            remedy)
+        : Problem.warn(
+            "docker-firewall-bypassed",
+            "the rule '%s' covers '%s', but not its containers that leave through docker_gwbridge"
+                .formatted(rule, network.name()),
+            remedy);
+  }
+
+  private static Problem unreadable(String cause) {
+    return Problem.warn(
+        "docker-firewall-unreadable",
+        "containers may bypass this host's firewall: cannot read " + cause,
+        "install or repair nftables and iptables");
   }
 
   public void problems(Consumer<Problem> report) {
-    fallbacks.values().stream().min(Comparator.comparing(Problem::message)).ifPresent(report);
     found.forEach(report);
   }
 

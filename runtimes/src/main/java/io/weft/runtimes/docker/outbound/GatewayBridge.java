@@ -114,7 +114,7 @@ public final class GatewayBridge {
     return engineReady.getAsBoolean() || engine.hasClients();
   }
 
-  synchronized void reconcile() {
+  public synchronized void reconcile() {
     Map<String, String> known = defaults;
     try {
       BridgeSettings settings = inspect(known != null ? known : readDefaults());
@@ -177,8 +177,7 @@ public final class GatewayBridge {
       String message =
           "docker_gwbridge is in use and differs from the engine's defaults in "
               + String.join(", ", settings.differences());
-      String remedy =
-          "stop all containers in 'docker network inspect docker_gwbridge', then start them again";
+      String remedy = settings.remedyIfInUse();
       return settings.exposesPorts()
           ? Problem.fail(
               "docker-defaults-ignored", message + ", so -p opens ports on other addresses", remedy)

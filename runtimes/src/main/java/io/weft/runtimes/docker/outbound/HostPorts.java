@@ -208,7 +208,7 @@ public final class HostPorts implements AutoCloseable {
     if (bindings.size() > MAX_PORTS) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "Weft publishes at most %d ports for a container; use a network with --docker-interfaces auto"
+          "Weft publishes at most %d ports for a container; use a network with --docker-interfaces hidden"
               .formatted(MAX_PORTS));
     }
     Owner owner = endpoint.owner();
@@ -284,7 +284,7 @@ public final class HostPorts implements AutoCloseable {
             .anyMatch(ipv6 -> !nat.has(ipv6) && new HostPort(address, 0).hasFamily(ipv6))) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "Weft cannot publish SCTP ports while the engine has iptables off; use a network with --docker-interfaces auto");
+          "Weft cannot publish SCTP ports while the engine has iptables off; use a network with --docker-interfaces hidden");
     }
     int first = binding.path("HostPort").asInt();
     int attempts =

@@ -28,9 +28,9 @@ import io.weft.runtimes.docker.engine.NetworkOptions;
 import io.weft.runtimes.docker.engine.Pool;
 import io.weft.runtimes.docker.networks.Bindings;
 import io.weft.runtimes.docker.networks.NetworkController;
-import io.weft.runtimes.docker.outbound.AddressHider;
 import io.weft.runtimes.docker.outbound.DefaultRoutes;
 import io.weft.runtimes.docker.outbound.HostPorts;
+import io.weft.runtimes.docker.outbound.RouterController;
 import io.weft.vxlan.attach.EndpointInterface;
 import io.weft.vxlan.desired.DeviceNames;
 import java.io.IOException;
@@ -43,13 +43,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Docker's remote network driver protocol. */
 public final class NetworkDriver {
-  /** Names the container's end of the veth pair until Docker moves and renames it. */
-  private static final String PEER_PREFIX = "wfd";
 
   private static final int CONNECTED_ROUTE = 1;
   private static final List<String> ADDRESS_KEYS = List.of("Address", "AddressIPv6");
 
   private final ControlPlane control;
+  private final Engine engine;
   private final Releases releases;
   private final NetworkController networks;
   private final Bindings bindings;
@@ -58,7 +57,7 @@ public final class NetworkDriver {
   private final Sandboxes sandboxes;
   private final HostsFiles hostsFiles;
   private final DefaultRoutes defaultRoutes;
-  private final AddressHider hider;
+  private final RouterController router;
   private final HostPorts ports;
 
   /** Each endpoint's options, which Docker passes to CreateEndpoint but not to Join. */
@@ -73,10 +72,11 @@ public final class NetworkDriver {
       Containers containers,
       Sandboxes sandboxes,
       HostsFiles hostsFiles,
-      AddressHider hider,
+      RouterController router,
       DefaultRoutes defaultRoutes,
       HostPorts ports) {
     this.control = control;
+    engine = releases.engine();
     this.releases = releases;
     this.networks = networks;
     this.bindings = bindings;
@@ -84,7 +84,7 @@ public final class NetworkDriver {
     this.containers = containers;
     this.sandboxes = sandboxes;
     this.hostsFiles = hostsFiles;
-    this.hider = hider;
+    this.router = router;
     this.defaultRoutes = defaultRoutes;
     this.ports = ports;
   }
@@ -163,8 +163,8 @@ public final class NetworkDriver {
     String macText = given.path("MacAddress").asText("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
     AttachmentOptions options = AttachmentOptions.parse(request.path("Options"));
-    boolean hidden = defaultRoutes.hidesUplink(networkId, request);
-    String peer = PEER_PREFIX + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
+
+    String peer = DeviceNames.DOCKER_PEER + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
     LocalEndpoint created =
         ControlPlane.await(
             control.<LocalEndpoint>step(
@@ -175,8 +175,7 @@ public final class NetworkDriver {
                         mac,
                         "",
                         peer,
-                        new EndpointOptions(
-                            true, false, options.allowed(), List.of(), false, hidden),
+                        new EndpointOptions(true, false, options.allowed()),
                         reply)));
     attachments.put(owner, options);
     ObjectNode response = Engine.JSON.createObjectNode();
@@ -234,14 +233,17 @@ public final class NetworkDriver {
             owner,
             request,
             container.flatMap(found -> containers.outrankedNetwork(found, owner.slot())),
-            prefersGateway);
+            prefersGateway,
+            // A runtime with its own stack copies the interfaces once, so the router must not lose
+            // the race.
+            stored.filter(StartingContainer::hasOwnStack).isPresent() && !engine.waitsForDriver());
     LocalEndpoint joined =
         sandboxes.join(
             owner,
             netns,
             container,
             stored.map(StartingContainer::limits).orElse(Map.of()),
-            () -> hostsFiles.moved(owner));
+            this::moved);
     ObjectNode response = Engine.JSON.createObjectNode();
     response.putObject("InterfaceName").put("SrcName", joined.ifName()).put("DstPrefix", prefix);
     nextHops.forEach(via -> response.put(via.isIpv6() ? "GatewayIPv6" : "Gateway", via.toString()));
@@ -259,19 +261,29 @@ public final class NetworkDriver {
       }
     }
     hostsFiles.joined(joined.owner());
-    hider.joined(joined);
+    router.joined(joined);
     return response;
+  }
+
+  /** Runs on the sandbox's watcher, once Docker has moved the interface. */
+  private void moved(LocalEndpoint endpoint) {
+    hostsFiles.moved(endpoint.owner());
+    if (!engine.waitsForDriver()) {
+      router.awaitUplink(endpoint);
+    }
   }
 
   void endpointInfo(JsonNode request) {
     hostsFiles.correct(owner(request));
-    hider.connected(owner(request));
+    router.connected(owner(request));
     sandboxes.connected(owner(request));
   }
 
   /** Handles the first call of an engine. */
   void activate() {
-    hider.engineStarting();
+    if (engine.release().isEmpty()) {
+      router.engineStarting();
+    }
   }
 
   private String interfacePrefix(Owner owner, String netns) throws IOException {
@@ -294,7 +306,7 @@ public final class NetworkDriver {
         control.endpoints(local -> local.of(owner(request))).map(LocalEndpoint::netns);
     hostsFiles.leaving(owner(request));
     sandboxes.leave(owner(request));
-    netns.ifPresent(hider::left);
+    netns.ifPresent(router::left);
     revokeExternalConnectivity(request); // Docker 29 omits that call after a live restore
   }
 

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.weft.node.api.ApiException;
@@ -22,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection of Docker's plugin protocol: a JSON POST per call. */
+/**
+ * One call of Docker's plugin protocol, a JSON POST. Each has its own connection, because a
+ * stopping agent could not close an idle one without the risk of cutting off a call.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // the engine retries when a connection fails
 public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(PluginHandler.class);
@@ -65,7 +70,8 @@ public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpReq
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     String path = request.uri();
     byte[] body = ByteBufUtil.getBytes(request.content());
-    workers.execute(() -> context.writeAndFlush(respond(path, body)));
+    workers.execute(
+        () -> context.writeAndFlush(respond(path, body)).addListener(ChannelFutureListener.CLOSE));
   }
 
   private FullHttpResponse respond(String path, byte[] body) {
@@ -142,6 +148,7 @@ public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpReq
         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(bytes));
     response
         .headers()
+        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
         .set(HttpHeaderNames.CONTENT_TYPE, "application/json")
         .setInt(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
     return response;

@@ -8,6 +8,7 @@ import io.weft.overlay.endpoint.Claimant;
 import io.weft.overlay.endpoint.EndpointRequest;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
+import io.weft.runtimes.docker.engine.EngineEvent;
 import io.weft.runtimes.docker.engine.Pool;
 import io.weft.runtimes.docker.plugin.DriverRig;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class ReturningContainersTest {
     rig = new DriverRig(directory);
     rig.control.commit(createNetwork("blue", "10.40.0.0/16"));
     rig.networks.reconcile();
-    rig.claims.resync();
+    rig.follower.resync();
     pool = rig.ipam.requestPool(json("Pool: 10.40.0.0/16")).path("PoolID").asText();
     address = requestAddress();
     endpoint = rig.control.ownedBy(Owner.Kind.DOCKER_IPAM).getFirst();
@@ -46,7 +47,7 @@ class ReturningContainersTest {
   @Test
   void aReconnectIsNotTakenForAContainerThatHasStarted() throws IOException {
     claimAndRelease();
-    rig.claims.observe(happen("create", "other", "db"));
+    rig.follower.observe(happen("create", "other", "db"));
     happen("start", "other", "db");
     lock("old");
     assertThat(requestAddress()).isEqualTo(address);
@@ -63,10 +64,10 @@ class ReturningContainersTest {
   @Test
   void theStreamDoesNotRepeatWhatTheHistoryHasApplied() throws IOException {
     claimAndRelease();
-    String create = happen("create", "other", "db");
+    EngineEvent create = happen("create", "other", "db");
     happen("start", "other", "db");
     requestAddress();
-    rig.claims.observe(create);
+    rig.follower.observe(create);
     assertThat(rig.claims.expectsNewContainer()).isFalse();
   }
 
@@ -82,14 +83,14 @@ class ReturningContainersTest {
   }
 
   /** Adds an event to the engine's history without delivering it. */
-  private String happen(String action, String id, String name) throws IOException {
+  private EngineEvent happen(String action, String id, String name) throws IOException {
     long nanos = Duration.between(Instant.EPOCH, Instant.now()).toNanos();
     String event =
         json("Type: container, Action: %s, timeNano: %s, Actor: {ID: %s, Attributes: {name: %s}}"
                 .formatted(action, nanos, id, name))
             .toString();
     rig.engine.events.add(event);
-    return event;
+    return EngineEvent.parse(event);
   }
 
   private String requestAddress() throws IOException {

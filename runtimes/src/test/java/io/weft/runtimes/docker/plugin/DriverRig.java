@@ -6,6 +6,8 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.runtimes.docker.agent.LocalControlPlane;
 import io.weft.runtimes.docker.containers.ClaimTracker;
+import io.weft.runtimes.docker.containers.EngineFollower;
+import io.weft.runtimes.docker.containers.Inspector;
 import io.weft.runtimes.docker.containers.Releases;
 import io.weft.runtimes.docker.containers.ReturningContainers;
 import io.weft.runtimes.docker.engine.Engine;
@@ -26,6 +28,7 @@ public final class DriverRig implements AutoCloseable {
   public final NetworkController networks;
   public final IpamDriver ipam;
   public final ClaimTracker claims;
+  public final EngineFollower follower;
   public final Releases releases;
 
   public DriverRig(Path directory) throws IOException {
@@ -40,7 +43,13 @@ public final class DriverRig implements AutoCloseable {
     bindings = new Bindings(directory.resolve("bindings"));
     subnets = new AutomaticSubnets(control, bindings);
     networks = new NetworkController(control, client, bindings, subnets);
-    claims = new ClaimTracker(control, client, bindings);
+    claims = new ClaimTracker(control, bindings);
+    follower =
+        new EngineFollower(
+            client,
+            new Inspector(client, id -> bindings.all().containsKey(id), (_, _) -> {}),
+            claims,
+            () -> {});
     releases = new Releases(control, client, claims);
     ipam =
         new IpamDriver(
@@ -49,7 +58,7 @@ public final class DriverRig implements AutoCloseable {
             networks,
             bindings,
             subnets,
-            new ReturningContainers(control, client, claims, () -> true));
+            new ReturningContainers(control, client, follower, claims, () -> true));
   }
 
   public static NetworkCommands.CreateNetwork createNetwork(String name, String subnet) {
@@ -84,7 +93,7 @@ public final class DriverRig implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    claims.close();
+    follower.close();
     engine.close();
   }
 }

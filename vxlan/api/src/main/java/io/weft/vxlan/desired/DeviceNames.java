@@ -41,6 +41,18 @@ public final class DeviceNames {
   /** Prefix of bridge ports. */
   public static final String PORT = "wfe";
 
+  /** Prefix of a Docker container's interface, until Docker moves and renames it. */
+  public static final String DOCKER_PEER = "wfd";
+
+  /** Prefix of the bridge port that leads to the Docker router. */
+  public static final String ROUTER = "wfr";
+
+  /** The Docker router's port on {@link #DOCKER_BRIDGE}. */
+  public static final String ROUTER_UPLINK = "wfu0";
+
+  /** The bridge on which Docker gives a container its way out, if no network has a gateway. */
+  public static final String DOCKER_BRIDGE = "docker_gwbridge";
+
   private static final String QUEUE = "wfq";
   private static final Pattern QUEUE_NAME = Pattern.compile(QUEUE + "[0-9a-f]{11}[ie]");
   private static final Pattern CANONICAL_VNI = Pattern.compile("[1-9][0-9]{0,7}");
@@ -138,6 +150,11 @@ public final class DeviceNames {
   /** The VNI in the name of a {@link #SERVICES} port; empty for other names. */
   public static OptionalInt vniOfServices(String name) {
     return vni(name, SERVICES);
+  }
+
+  /** The VNI in the name of a {@link #ROUTER} port; empty for other names. */
+  public static OptionalInt vniOfRouter(String name) {
+    return vni(name, ROUTER);
   }
 
   /** The VNI in a bridge's name; empty when it is not a bridge name of Weft's. */

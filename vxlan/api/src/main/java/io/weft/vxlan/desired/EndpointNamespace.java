@@ -4,9 +4,8 @@ package io.weft.vxlan.desired;
  * The network namespace that holds a local endpoint's interface.
  *
  * @param path empty until the runtime has moved the interface there
- * @param sharesAddress whether the endpoint's address is also the source of traffic on another
- *     interface, whose own address is hidden
+ * @param behindRouter whether its default route may lead to the Docker router
  */
-public record EndpointNamespace(String path, boolean sharesAddress) {
+public record EndpointNamespace(String path, boolean behindRouter) {
   public static final EndpointNamespace NONE = new EndpointNamespace("", false);
 }

@@ -53,4 +53,12 @@ public record IpBlock(IpPrefix cidr, List<IpPrefix> except) {
             ? ""
             : " except " + String.join(",", except.stream().map(IpPrefix::toString).toList()));
   }
+
+  /**
+   * Whether a rule's block also admits the Docker router's address, which hides the real client: if
+   * the rule is for everyone, or the block is a single address.
+   */
+  public static boolean admitsHidden(List<IpBlock> rule, IpBlock block) {
+    return rule.containsAll(ANY) || block.cidr().length() == block.cidr().ip().bits();
+  }
 }

@@ -9,7 +9,7 @@ public final class KernelIds {
   // Packet mark bits. They avoid the defaults of kube-proxy, CNI portmap, Calico and Tailscale.
   // Cilium's mask covers all others, so a frame loses MARK_REPLY as it enters a bridge.
   public static final int MARK_PUBLISHED = 0x10; // for a container's port, not a service's
-  public static final int MARK_KNOWN_GATEWAY = 0x20; // from a known port of docker_gwbridge
+  public static final int MARK_KNOWN_GATEWAY = 0x20; // from a port of docker_gwbridge that may send
   public static final int MARK_ADMITTED = 0x40; // policy admits it to a gateway
   public static final int MARK_IN_SCOPE = 0x80; // a worker's frame, for its IPsec policy
   public static final int MARK_NOT_EXEMPT = 0x100; // ingress policy, or FORWARD's policy, decides
@@ -35,12 +35,14 @@ public final class KernelIds {
   public static final int CHAIN_ACCESS_SOURCES = -300;
   public static final int CHAIN_POLICY = -190;
   public static final int CHAIN_SERVICE_LIMITS = -180;
+  public static final int CHAIN_ROUTER_DNAT = -130; // before any rule that translates
   public static final int CHAIN_DNS_DNAT = -120;
   public static final int CHAIN_SERVICE_DNAT = -110; // before iptables and kube-proxy
   public static final int CHAIN_PORT_DNAT = -100;
   public static final int CHAIN_PUBLISHED_DNAT = -90; // a container's own -p goes first
   public static final int CHAIN_PROXY_DNAT = -80; // after the check of the client
   public static final int CHAIN_ACCESS = -10;
+  public static final int CHAIN_ROUTER_SNAT = 80;
   public static final int CHAIN_SERVICE_SNAT = 90;
   public static final int CHAIN_PORT_SNAT = 99;
   public static final int CHAIN_ACCESS_SNAT = 100;
@@ -52,9 +54,8 @@ public final class KernelIds {
   public static final int CHAIN_SERVICE_RETURN = 900; // before policy marks replies
   public static final int CHAIN_PROBES = 1_000; // after NAT and the host's mangle rules
 
-  // Chain priorities in endpoints' namespaces, around the NAT of a nested container engine.
-  public static final int CHAIN_UPLINK_DNAT = -90;
-  public static final int CHAIN_UPLINK_SNAT = 90;
+  // The connection mark bit, in an endpoint's namespace, of a client that came through the router.
+  public static final int ENDPOINT_CONNMARK_ROUTER = 0x0080_0000;
 
   // The packet mark, in an endpoint's namespace, of a reply to a routed client.
   public static final int ENDPOINT_MARK_REPLY = 7941;

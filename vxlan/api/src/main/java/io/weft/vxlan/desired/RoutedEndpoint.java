@@ -4,7 +4,8 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * A local endpoint for which the host's gateway translates addresses.
+ * A local endpoint for which the host's gateway translates addresses, or one of several behind the
+ * Docker router.
  *
  * @param mappings the host's ports that are forwarded to it
  * @param outbound whether it may reach the host and its uplinks, even if the gateway does not offer

@@ -117,7 +117,7 @@ public final class ClusterCommands {
             RefusalCode.CONFLICT, "the feature level or the active hosts changed since the check");
       }
       boolean fromBase = data.featureLevel == FeatureLevel.BASE;
-      data.featureLevel = level;
+      data.raiseFeatureLevel(level);
       if (fromBase) {
         data.hosts.keySet().forEach(data.revocations::mayHoldCaKey); // level 1 did not record who
       }

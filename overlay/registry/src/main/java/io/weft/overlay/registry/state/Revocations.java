@@ -139,7 +139,7 @@ public final class Revocations {
   /** Keeps a restore from readmitting the hosts that were pruned since the backup. */
   public void inherit(Revocations newer) {
     if (tombstones.addAll(newer.tombstones) && !enabled()) {
-      data.featureLevel = newer.data.featureLevel;
+      data.raiseFeatureLevel(newer.data.featureLevel);
       data.hosts.keySet().forEach(this::mayHoldCaKey);
     }
   }

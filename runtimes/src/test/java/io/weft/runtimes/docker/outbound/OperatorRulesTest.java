@@ -1,28 +1,40 @@
-package io.weft.runtimes.docker.firewall;
+package io.weft.runtimes.docker.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.node.firewall.FirewallWatch;
+import io.weft.overlay.registry.Network;
 import io.weft.testing.Prerequisite;
 import io.weft.testing.Programs;
-import io.weft.vxlan.desired.NatFamilies;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real rules in a scratch namespace, next to those that Docker and Weft would write. */
 @Tag("ci")
-class BridgeRulesTest {
-  private static final List<IpPrefix> SUBNETS =
-      List.of(IpPrefix.parse("10.32.0.0/16"), IpPrefix.parse("fd00:32::/64"));
+class OperatorRulesTest {
+
+  private static final Network NETWORK =
+      new Network(
+          "blue",
+          "id",
+          7,
+          IpPrefix.parseSubnet("10.32.0.0/16"),
+          IpPrefix.parseSubnet("fd00:32::/64"),
+          1400,
+          24,
+          80,
+          null);
+
   private static final String FUNCTIONS =
       """
       user() { iptables -A DOCKER-USER "$@"; }
@@ -91,55 +103,33 @@ class BridgeRulesTest {
         });
   }
 
-  private BridgeRules read(String script) {
+  private Optional<OperatorRules.Match> match(String script, boolean engineMasquerades) {
     sh(script);
-    BridgeRules rules = host.call(BridgeRules::read);
-    assertThat(rules.unreadable()).isEmpty();
-    return rules;
+    return host.call(
+        () -> {
+          try (OperatorRules rules = new OperatorRules()) {
+            Optional<OperatorRules.Match> match = rules.naming(NETWORK, engineMasquerades);
+            assertThat(rules.unreadable()).isEmpty();
+            return match;
+          }
+        });
   }
 
   @Test
   void withIptablesOffTheOperatorsMasqueradeDecides() {
-    NatFamilies off = new NatFamilies(false, false);
     String masquerade = "iptables -t nat -F; iptables -t nat -A POSTROUTING -j MASQUERADE -s ";
-    BridgeRules pool = read(masquerade + "172.16.0.0/12");
-    assertThat(pool.bypassedOnGateway(7, SUBNETS, NatFamilies.ALL)).isEmpty();
-    assertThat(pool.bypassedOnGateway(7, SUBNETS, off)).isPresent();
-    BridgeRules network = read(masquerade + "10.32.0.0/16");
-    assertThat(network.bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isEmpty();
-    assertThat(network.bypassedOnBridge(7, SUBNETS, off)).isPresent();
+    assertThat(match(masquerade + "172.16.0.0/12", false)).isEmpty();
+    assertThat(match(masquerade + "10.32.0.0/16", false)).isPresent();
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      textBlock =
-          """
-          DROPS | user -o docker+ -j DROP
-          DROPS | user -d 10.0.0.0/8 -i docker_gwbridge -j DROP
-          DROPS | user -s 10.0.0.0/8 -j RETURN; user -o docker_gwbridge -j DROP
-          DROPS | user -d 172.16.0.0/12 -j DROP
-          DROPS | user -s 172.18.0.5 -j REJECT
-          DROPS | user -i docker_gwbridge -j DROP; user -i wfb77 -j DROP; ip6tables -A FORWARD -i wfb+ -j DROP
-          DROPS | user -i docker_gwbridge -p tcp -m multiport --dports 25,465 -j DROP; user -i wfb+ -p tcp --dport 25 -j DROP
-          DROPS | iptables -A FORWARD -i docker_gwbridge -j REJECT
-          DROPS | iptables -t raw -A PREROUTING -s 172.16.0.0/12 -d 192.0.2.9 -j DROP
-          DROPS | iptables-legacy -t mangle -A FORWARD -i docker_gwbridge -j DROP
-          DROPS | own forward 'oifname docker_gwbridge drop'
-          DROPS_AT_PORTS | user -o docker_gwbridge -m conntrack --ctstate NEW -j DROP
-          FILTERS | iptables -A INPUT -s 172.18.0.0/16 -j ACCEPT
-          FILTERS | own input 'policy drop; ip saddr 172.16.0.0/12 tcp dport 5432 accept'
-          STEERS | iptables -t nat -I POSTROUTING -s 172.16.0.0/12 -o eth0 -j SNAT --to-source 192.0.2.101
-          STEERS | iptables -t nat -I POSTROUTING -s 172.16.0.0/12 -d 192.168.0.0/16 -j RETURN
-          STEERS | iptables -t nat -A PREROUTING -i docker_gwbridge -p tcp --dport 80 -j REDIRECT --to-ports 3128
-          STEERS | iptables -t mangle -A PREROUTING -s 172.16.0.0/12 -j MARK --set-mark 8
-          STEERS | ip rule add from 172.16.0.0/12 lookup 100
-          STEERS | ip rule add iif docker_gwbridge prohibit
-          """)
-  void theGatewayBypassesARuleForTheBridgeAlone(Bypass.Effect effect, String rules) {
-    assertThat(read(rules).bypassedOnGateway(7, SUBNETS, NatFamilies.ALL).map(Bypass::effect))
-        .contains(effect);
+  @Test
+  void aDropForDockersBridgeOutranksAnyOtherKindOfRule() {
+    assertThat(match("ip rule add from 10.32.0.0/16 lookup 100", true).orElseThrow().outranked())
+        .isFalse();
+    assertThat(
+            match("user -i docker_gwbridge -d 192.0.2.9 -j DROP", true).orElseThrow().outranked())
+        .isTrue();
+    assertThat(match("user -i wfb+ -p udp -j DROP", true).orElseThrow().outranked()).isFalse();
   }
 
   @ParameterizedTest
@@ -163,10 +153,11 @@ class BridgeRulesTest {
         "own input 'iifname . tcp dport { wfb7 . 22, eth0 . 23 } drop'",
         "own prerouting 'ip saddr 10.32.0.0/16 meta mark set 8'",
         "ip rule add from 10.32.0.0/16 lookup 100",
+        "iptables -t nat -A POSTROUTING -s 10.32.0.0/16 ! -d 10.32.0.0/16 -j SNAT --to 192.0.2.101",
         "ip rule add iif wfb7 blackhole"
       })
   void theBridgeBypassesARuleForTheNetworkAlone(String rules) {
-    assertThat(read(rules).bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isPresent();
+    assertThat(match(rules, true)).isPresent();
   }
 
   @ParameterizedTest
@@ -175,7 +166,8 @@ class BridgeRulesTest {
         "user ! -s 192.0.2.0/24 -i eth0 -j DROP; user -o docker0 -j DROP; user -i wfb77 -j DROP",
         "for n in 10.0.0.0/8 172.16.0.0/12; do user -d $n -j DROP; iptables -A INPUT -s $n -j ACCEPT; done",
         "for d in docker_gwbridge wfb+; do user -i $d -p tcp --dport 25 -j DROP; user -p tcp --dport 23 -j ACCEPT; done",
-        "iptables -t raw -A PREROUTING -i docker_gwbridge -j DROP; user -i wfb+ -j DROP; iptables -A INPUT -i wfb+ -j DROP",
+        "iptables -t nat -I POSTROUTING -s 172.16.0.0/12 -d 192.0.2.9 -j SNAT --to 192.0.2.101",
+        "iptables -t nat -A PREROUTING -p tcp --dport 80 -j DNAT --to 10.32.0.5",
         "user -i wfb+ -o wfb+ -j DROP; user -s 10.32.0.0/16 -d 10.32.0.0/16 -j DROP",
         "iptables -A FORWARD -i wfb+ -j ACCEPT; iptables -A FORWARD -o wfb+ -j ACCEPT",
         "iptables -t nat -A POSTROUTING -s 10.32.0.0/16 -j MASQUERADE",
@@ -188,17 +180,7 @@ class BridgeRulesTest {
         "for t in docker-bridges kube-proxy netavark weft-policy; do nft \"table ip $t { chain c { type filter hook forward priority 0; iifname docker_gwbridge drop; ip saddr 10.32.0.0/16 tcp dport 1 drop; }; }\"; done"
       })
   void twinsAndRulesForOtherTrafficAreNotBypassed(String script) {
-    BridgeRules rules = read(script);
-    assertThat(rules.bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isEmpty();
-    assertThat(rules.bypassedOnGateway(7, SUBNETS, NatFamilies.ALL)).isEmpty();
-  }
-
-  @Test
-  void aRuleForDockersPoolDoesNotNeedTheGateway() {
-    BridgeRules rules =
-        read(
-            "iptables -t nat -I POSTROUTING -s 172.16.0.0/12 -d 192.0.2.9 -j SNAT --to 192.0.2.101");
-    assertThat(rules.bypassedOnBridge(7, SUBNETS, NatFamilies.ALL)).isEmpty();
+    assertThat(match(script, true)).isEmpty();
   }
 
   @ParameterizedTest
@@ -208,7 +190,7 @@ class BridgeRulesTest {
     sh(
         define
             + "for n in filter nat raw; do t $n -N DOCKER-INGRESS; done; t filter -A INPUT -j DROP");
-    try (RuleWatch watch = host.call(RuleWatch::new)) {
+    try (FirewallWatch watch = host.call(FirewallWatch::new)) {
       for (String change : List.of("-A", "-D")) {
         sh(
             define

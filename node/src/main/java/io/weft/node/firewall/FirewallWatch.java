@@ -1,4 +1,4 @@
-package io.weft.runtimes.docker.firewall;
+package io.weft.node.firewall;
 
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ffi.PollThread;
@@ -7,7 +7,7 @@ import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkMessage;
 import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
-import io.weft.node.firewall.LegacyTable;
+import io.weft.vxlan.desired.DeviceNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,11 +17,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects changes to what {@link BridgeRules} reads, without starting a program. It ignores the
- * rules that Docker and Weft change for each container. The kernel queues a notification before the
- * command that caused it returns, so {@link #takeChanged} misses no completed change. Thread-safe.
+ * Detects changes to the operator's firewall and routing rules, without starting a program. It
+ * ignores the rules that Docker and Weft change for each container. The kernel queues a
+ * notification before the command that caused it returns, so {@link #takeChanged} misses no
+ * completed change. Thread-safe.
  */
-final class RuleWatch implements AutoCloseable {
+public final class FirewallWatch implements AutoCloseable {
   /** RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV4_RULE and RTNLGRP_IPV6_RULE, as bits. */
   private static final int ADDRESSES_AND_RULES = 1 << 4 | 1 << 7 | 1 << 18;
 
@@ -61,7 +62,7 @@ final class RuleWatch implements AutoCloseable {
   private long legacy = legacyDigest();
 
   /** Watches the calling thread's network namespace. */
-  RuleWatch() {
+  public FirewallWatch() {
     reader =
         nftables == null ? null : new PollThread("weft-docker-rules", nftables.fd(), this::drain);
   }
@@ -75,9 +76,9 @@ final class RuleWatch implements AutoCloseable {
   }
 
   /** Whether anything has changed since the last call. */
-  synchronized boolean takeChanged() {
+  public synchronized boolean takeChanged() {
     var _ = drain();
-    take(routing, RuleWatch::changesRouting);
+    take(routing, FirewallWatch::changesRouting);
     long before = legacy;
     legacy = legacyDigest();
     boolean result = changed || legacy != before;
@@ -87,7 +88,7 @@ final class RuleWatch implements AutoCloseable {
 
   private synchronized int drain() {
     if (nftables != null) {
-      take(nftables, RuleWatch::changesFirewall);
+      take(nftables, FirewallWatch::changesFirewall);
     }
     return PollThread.FOREVER;
   }
@@ -101,26 +102,28 @@ final class RuleWatch implements AutoCloseable {
   private static boolean changesRouting(NetlinkMessage message) {
     return message.type() >= RTM_NEWRULE
         ? RoutingRules.isOperators(message)
-        : message.attributes(IFADDRMSG_BYTES).string(IFA_LABEL, "").equals(WayOut.BRIDGE);
+        : message
+            .attributes(IFADDRMSG_BYTES)
+            .string(IFA_LABEL, "")
+            .equals(DeviceNames.DOCKER_BRIDGE);
   }
 
   private static boolean changesFirewall(NetlinkMessage message) {
     int type = message.type() & 0xff;
     Attributes all = message.attributes(NFGENMSG_BYTES);
     String table = all.string(TABLE, "");
-    if (type == NEWGEN || Author.generatesTable(table)) {
+    if (type == NEWGEN || Generated.isTable(table)) {
       return false;
     }
     if (type == NEWCHAIN || type == DELCHAIN) {
-      return !Author.generatesChain(all.string(CHAIN_NAME, ""));
+      return !Generated.isChain(all.string(CHAIN_NAME, ""));
     }
     if (type != NEWRULE && type != DELRULE) {
       return true;
     }
     String chain = all.string(RULE_CHAIN, "");
-    return !Author.generatesChain(chain)
-        && !(chain.matches("FORWARD|POSTROUTING")
-            && Author.WEFT_COMMENT.matcher(text(message.payload())).find())
+    return !Generated.isChain(chain)
+        && !Generated.WEFT_COMMENT.matcher(text(message.payload())).find()
         && !isForOneContainer(table + " " + chain, all.nested(RULE_EXPRESSIONS).items());
   }
 
@@ -176,9 +179,9 @@ final class RuleWatch implements AutoCloseable {
 
   private static boolean isGenerated(String table, LegacyTable.Entry entry) {
     if (!entry.chain().isEmpty()) {
-      return Author.generatesChain(entry.chain());
+      return Generated.isChain(entry.chain());
     }
-    if (Author.WEFT_COMMENT.matcher(entry.bytes()).find()) {
+    if (Generated.WEFT_COMMENT.matcher(entry.bytes()).find()) {
       return true;
     }
     return switch (table) {

@@ -1,0 +1,8 @@
+/**
+ * The namespace that stands in for Docker containers on docker_gwbridge. See
+ * docs/internals/router.md.
+ */
+@NullMarked
+package io.weft.hostnet.router;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package io.weft.runtimes.docker.containers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.weft.node.api.ApiException;
+import io.weft.runtimes.docker.agent.ControlPlane;
+import io.weft.runtimes.docker.engine.Engine;
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the containers that should always run, but whose last start failed. Docker applies a
+ * restart policy only to a process that has run. So if the agent is away while dockerd boots, such
+ * a container would stay down until the next boot.
+ */
+public final class FailedStarts {
+  private static final Logger LOG = LoggerFactory.getLogger(FailedStarts.class);
+  private static final Set<String> POLICIES = Set.of("always", "unless-stopped");
+
+  private final ControlPlane control;
+  private final Engine engine;
+  private final Predicate<String> isWeftNetwork;
+
+  public FailedStarts(ControlPlane control, Engine engine, Predicate<String> isWeftNetwork) {
+    this.control = control;
+    this.engine = engine;
+    this.isWeftNetwork = isWeftNetwork;
+  }
+
+  /**
+   * Tries each container once. Call it when the engine's API is up, by which time the starts of its
+   * boot have ended. It blocks on driver calls, so it needs a thread of its own.
+   */
+  public void retry() {
+    try {
+      for (JsonNode summary : engine.all()) {
+        if (summary.path("State").asText().equals("exited") && isOnWeft(summary)) {
+          retry(summary.path("Id").asText());
+        }
+      }
+    } catch (IOException | ApiException e) {
+      LOG.warn("event=docker-starts-not-retried cause=\"{}\"", e.getMessage());
+    }
+  }
+
+  private boolean isOnWeft(JsonNode summary) {
+    return summary
+        .at("/NetworkSettings/Networks")
+        .valueStream()
+        .anyMatch(network -> isWeftNetwork.test(network.path("NetworkID").asText()));
+  }
+
+  private void retry(String id) throws IOException {
+    JsonNode container = engine.inspect(id);
+    String error = container.at("/State/Error").asText();
+    if (error.isEmpty()
+        || !POLICIES.contains(container.at("/HostConfig/RestartPolicy/Name").asText())
+        || wasStoppedByUser(id)) {
+      return;
+    }
+    String name = container.path("Name").asText().replaceFirst("^/", "");
+    try {
+      engine.start(id);
+      control.event("docker-start-retried", name, "it runs; its last start had failed: " + error);
+    } catch (ApiException e) {
+      control.event("docker-start-retried", name, "it failed again: " + e.getMessage());
+    }
+  }
+
+  /** Only the engine's files have this flag, and an agent in a container may not see them. */
+  private boolean wasStoppedByUser(String id) {
+    try {
+      return engine.stored(id).path("HasBeenManuallyStopped").asBoolean();
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}
