@@ -28,12 +28,15 @@ services:
       - 127.0.0.1:812${INDEX}:80
       - 813${INDEX}:5151/udp
       - 814${INDEX}:80
+      - 818${INDEX}:83
+      - 819${INDEX}:84
       - "82"
   sidecar: {image: busybox, stop_signal: SIGKILL, network_mode: "service:app"}
   admin: {<<: *server, hostname: admin, cap_add: [NET_ADMIN]}
   home: {<<: *server, hostname: home, networks: [default, vlan]}
   sealed: {<<: *server, hostname: sealed, networks: [sealed]}
   dual: {<<: *server, hostname: dual, networks: [dual], ports: ["815${INDEX}:80"]}
+  flushed: {<<: *server, hostname: flushed, networks: [wide], ports: ["820${INDEX}:80"]}
   twin: {<<: *server, hostname: twin, networks: [wide], dns: [203.0.113.53, 203.0.113.54]}
 
 networks:

@@ -67,6 +67,14 @@ addresses() { from "$1" ip -o address show scope global | awk '$2 != "inner" {su
 
 next_hop() { from "$1" ip route show default | cut -d' ' -f3; } # PLACE
 
+network_gateway() { docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' "${STACK}_default"; }
+
+# Appends a rule to a container's own firewall, once.
+own_rule() { # PLACE TABLE CHAIN RULE...
+  local TIMEOUT=60
+  from "$1" iptables -w -t "$2" -C "${@:3}" 2>/dev/null || from "$1" iptables -w -t "$2" -A "${@:3}"
+}
+
 # Prints the verdict, so that an address which varies does not become part of an observation.
 same() { if [[ $1 == "$2" ]]; then echo same; else echo different; fi; }
 
@@ -127,6 +135,7 @@ find_places() { # FILE
     [[ -z ${address6[$name]} ]] || rules+=("s/\\b${address6[$name]}\\b/<$name, IPv6>/g")
   done
   printf '%s\n' "${rules[@]}" "s/$pool\\.0\\.1\\b/<a bridge>/g" "s/$pool\\.[0-9]+\\.[0-9]+/<Docker pool>/g" \
+    's/\b10\.(3[2-9]|4[0-7])\.0\.0\b/<a bridge>/g' \
     's/\b10\.(3[2-9]|4[0-7])\.[0-9]+\.[0-9]+/<Weft pool>/g' "s/\\b$STACK([-_])/STACK\\1/g" "s/\\b(81[0-9])$INDEX\\b/\\1x/g" >"$1"
 }
 

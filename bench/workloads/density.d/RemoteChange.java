@@ -125,7 +125,7 @@ final class RemoteChange implements AutoCloseable {
   private List<GossipInput.PutRecord> records(int host, int number) {
     List<GossipInput.PutRecord> puts = new ArrayList<>();
     new EndpointWriter(put -> puts.add((GossipInput.PutRecord) put))
-        .publish(endpoint(host, number), true);
+        .publish(endpoint(host, number));
     return puts;
   }
 

@@ -173,13 +173,14 @@ class ModuleRulesTest {
             // While no worker runs
             "AgentAssembly",
             "AgentStart",
+            "EngineCleanup",
             "HostDown",
             // With a resolver's sockets
             "EngineGuard",
             "Interception",
             "QueryRedirect",
             // Before a container's process starts
-            "ContainerUplink",
+            "RouterController",
             // In scratch namespaces
             "AgentTraining",
             "Devices",

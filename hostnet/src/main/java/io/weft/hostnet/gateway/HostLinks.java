@@ -94,7 +94,7 @@ public final class HostLinks {
 
   /**
    * Whether the link is a bridge with only veth ports, such as docker_gwbridge, where containers of
-   * every Weft network have a second interface.
+   * every Weft network have their way out.
    */
   private boolean isContainerBridge(LinkState link) {
     return link.kind().equals(LinkState.BRIDGE)

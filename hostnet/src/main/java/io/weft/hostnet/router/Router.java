@@ -177,6 +177,7 @@ final class Router implements AutoCloseable {
               gateway -> {
                 if (ipv6) {
                   changes.add(set(true, UPLINK, Sysctl.PROXY_DELAY, 0));
+
                   changes.add(new KernelChange.PutAddress(UPLINK, linkLocal(UPLINK_MAC)));
                 }
                 changes.add(

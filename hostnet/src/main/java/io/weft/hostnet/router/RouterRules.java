@@ -30,6 +30,7 @@ record RouterRules(DockerBridge bridge, List<Leg> legs) {
   static final Table TABLE = Table.inet("weft-router");
   private static final List<Boolean> FAMILIES = List.of(false, true);
   private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
+  private static final Inet6Address ALL_NODES = (Inet6Address) InetAddress.ofLiteral("ff02::1");
   private static final int BEFORE_REASSEMBLY = -450;
   private static final int AFTER_CONNTRACK = -150;
   private static final int DNAT = -100;
@@ -61,7 +62,12 @@ record RouterRules(DockerBridge bridge, List<Leg> legs) {
     table.rule(chain).inByName(Router.UPLINK).drop();
     solicitation(table.rule(chain)).accept();
     // A proxy entry outlasts its anchor. The routing table knows better, but only by destination.
-    solicitation(table.rule(outside)).setIpv6Destination(Field.ND_TARGET).toHost().accept();
+    // The answer has the MAC address only if the solicitation ends up as a multicast again.
+    solicitation(table.rule(outside))
+        .setIpv6Destination(Field.ND_TARGET)
+        .toHost()
+        .setIpv6Destination(ALL_NODES)
+        .accept();
     solicitation(table.rule(outside)).drop();
     for (boolean ipv6 : FAMILIES) {
       table.rule(outside).family(ipv6).setConntrackZone(outerZones(ipv6)).accept();

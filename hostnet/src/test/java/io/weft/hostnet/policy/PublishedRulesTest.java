@@ -55,7 +55,7 @@ class PublishedRulesTest {
         sysctl -qw net.ipv4.ip_forward=1; ip link set lo up
         ip link add eth0 up type veth peer eth0 netns %s; ip address add 192.0.2.1/24 dev eth0
         ip link add wfb1 up type bridge; ip address add 10.0.1.1/24 dev wfb1
-        ip link add wfe%s up master wfb1 type veth peer weft address %s
+        ip link add wfe%s up master wfb1 type veth peer wfd1 address %s
         ip link add docker_gwbridge up type bridge; ip address add 10.0.2.1/24 dev docker_gwbridge
         ip link add veth1 up master docker_gwbridge type veth peer eth1 netns %s
         """
@@ -73,7 +73,7 @@ class PublishedRulesTest {
   }
 
   private void moveWeftInterface() throws Exception {
-    sh(host, "ip link set weft netns " + path(container));
+    sh(host, "ip link set wfd1 name weft netns " + path(container));
     sh(container, "ip address add 10.0.1.2/24 dev weft; ip link set weft up");
   }
 
@@ -148,7 +148,8 @@ class PublishedRulesTest {
     apply(network(false));
     assertThat(admits(STRANGER)).isTrue();
     apply(network(true));
-    assertOnlyTheOfficeEvenIfMasqueraded();
+    assertThat(admits(OFFICE)).as("only the router's path checks addresses").isFalse();
+    assertThat(pings(container, STRANGER)).as("replies").isTrue();
     assertThat(pings(host, "10.0.2.2")).as("as docker-proxy connects").isFalse();
     sh(host, "ip link delete wfe" + ID);
     apply();

@@ -210,8 +210,8 @@ final class DeclarativeTest {
   @Test
   void labelsMeanWhatTheyMeanToTraefiksDockerProvider() throws Exception {
     // The Docker provider sees exposed ports only if a container is on one of Docker's bridges.
-    DockerChecks.createNetwork(hosts, "edge", "--subnet 10.52.0.0/16 --docker-interfaces two");
-    DockerChecks.createNetwork(hosts, "back", "--subnet 10.53.0.0/16 --docker-interfaces two");
+    DockerChecks.createNetwork(hosts, "edge", "--subnet 10.52.0.0/16");
+    DockerChecks.createNetwork(hosts, "back", "--subnet 10.53.0.0/16");
     String token = two.sh("weft discovery enable");
     Files.write(two.path("/run/labels"), TraefikPair.everyOption());
     two.sh("docker compose -f " + FIXTURES + "/labels.yaml up -d --pull never");

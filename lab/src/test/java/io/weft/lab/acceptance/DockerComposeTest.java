@@ -94,11 +94,11 @@ class DockerComposeTest {
     assertThat(two.sh("docker exec shop-app-1 ip addr")).contains("mtu 1300", "inet6 fd");
 
     // Only this host has used the new network, so a change needs no command.
-    write("shop", "driver_opts: {mtu: 1290, docker-interfaces: two}");
+    write("shop", "driver_opts: {mtu: 1290, docker-interfaces: one}");
     two.sh(redeploy);
     assertThat(two.sh("docker exec shop-app-1 ip addr"))
-        .contains("mtu 1290", "eth1")
-        .doesNotContain("inet6 fd");
+        .contains("mtu 1290")
+        .doesNotContain("inet6 fd", "eth1");
   }
 
   @Test
@@ -220,7 +220,7 @@ class DockerComposeTest {
 
   @Test
   void theGatewayLeavesEveryAddressToTheContainers() throws IOException {
-    String network = "driver_opts: {docker-interfaces: auto}";
+    String network = "driver_opts: {docker-interfaces: one}";
     write("fixed", network, "config: [{subnet: 10.73.1.0/24}]", "ipv4_address: 10.73.1.10");
     one.sh(UP);
     assertThat(nextHop(one, "fixed-app-1")).as("as on a bridge").isEqualTo("10.73.1.1");

@@ -68,8 +68,10 @@ class DockerEngineTest {
     for (String address : List.of("192.0.2.1", "[2001:db8::1]")) {
       assertRefused(hosts.router(), "curl -sSm3 " + address + ":" + port, "connect");
     }
-    assertThat(host.sh("docker exec " + container + " cat /sys/class/net/eth1/mtu"))
-        .isEqualTo("1300");
+    assertRefused(
+        host,
+        DockerGatewayTest.in(container) + "ping -c2 -i0.2 -W1 -M do -s 1273 192.0.2.254 >&2",
+        "1300");
   }
 
   @Test
@@ -123,7 +125,7 @@ class DockerEngineTest {
                               .formatted(name)))
                   .contains("mtu 1300"));
     }
-    host.sh("docker rm -f single later; weft network update spare --docker-interfaces auto");
+    host.sh("docker rm -f single later; weft network update spare --docker-interfaces hidden");
     host.sh("docker restart old");
     assertLoopbackOnly("old", 8080);
     eventually(() -> assertThat(warnings()).doesNotContain("docker-defaults-ignored"));

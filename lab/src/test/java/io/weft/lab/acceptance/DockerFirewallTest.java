@@ -1,6 +1,5 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.DockerChecks.assertRefused;
 import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
 import static io.weft.lab.acceptance.DockerChecks.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,8 +23,8 @@ class DockerFirewallTest {
   private static final String SERVICE =
       Path.of("../testing/host-software/service").toAbsolutePath() + " ";
   private static final String OUTSIDE = "192.0.2.254";
-  private static final String BRIDGE = "172.";
-  private static final String GATEWAY = "10.";
+  private static final String BRIDGE = "through docker_gwbridge";
+  private static final String GATEWAY = "through Weft's gateway";
 
   /** Logs the agent's calls of nft, and fails them while /run/nft-broken exists. */
   private static final String WRAP_NFT =
@@ -56,7 +55,7 @@ class DockerFirewallTest {
     host.startDocker();
     hosts.router().sh("busybox httpd -h /etc");
     int subnet = 70;
-    for (String mode : new String[] {"hidden", "auto", "one"}) {
+    for (String mode : new String[] {"hidden", "one"}) {
       host.sh(
           "weft network create %1$s-net --docker-interfaces %1$s --subnet 10.%2$d.0.0/16"
               .formatted(mode, subnet++));
@@ -77,11 +76,16 @@ class DockerFirewallTest {
     eventually(() -> assertThat(warnings()).doesNotContain("docker-"));
   }
 
-  /** Starts a container that is named after its network's mode, and returns its next hop. */
+  /** Starts a container that is named after its network's mode, and returns its way out. */
   private String run(String mode) {
     host.sh(
         "docker rm -f %1$s; docker run -d --name %1$s --network %1$s-net busybox".formatted(mode));
-    return host.sh("docker exec " + mode + " ip route | awk '/^default/ {print $3}'");
+    return host.sh(
+                "docker network inspect docker_gwbridge 2>&1 | grep -c $(docker inspect -f {{.Id}} %s) || true"
+                    .formatted(mode))
+            .equals("1")
+        ? BRIDGE
+        : GATEWAY;
   }
 
   private boolean getsOut(String container) {
@@ -98,9 +102,9 @@ class DockerFirewallTest {
   }
 
   private void assertNoFalseAlarm() {
-    assertThat(run("hidden")).startsWith(BRIDGE);
-    assertThat(run("auto")).startsWith(GATEWAY);
-    eventually(() -> assertThat(getsOut("hidden") && getsOut("auto")).isTrue());
+    assertThat(run("hidden")).isEqualTo(BRIDGE);
+    assertThat(run("one")).isEqualTo(GATEWAY);
+    eventually(() -> assertThat(getsOut("hidden") && getsOut("one")).isTrue());
     eventually(() -> assertThat(warnings()).doesNotContain("docker-"));
   }
 
@@ -112,16 +116,16 @@ class DockerFirewallTest {
       host.sh(drop + "wfb+");
       awaitWarning("docker-firewall-bypassed", "leave through docker_gwbridge");
       host.sh("iptables -F DOCKER-USER");
-      assertThat(run("hidden")).startsWith(BRIDGE);
+      assertThat(run("hidden")).isEqualTo(BRIDGE);
       host.sh(drop + "wfb+");
-      assertThat(run("hidden")).startsWith(GATEWAY);
+      assertThat(run("hidden")).isEqualTo(GATEWAY);
       assertThat(getsOut("hidden")).isFalse();
       awaitWarning("docker-gateway-kept", "-i wfb+");
 
       host.sh("ip rule add from 172.16.0.0/12 lookup 100; touch /run/nft-broken");
-      assertThat(run("hidden")).as("a drop outranks a routing rule").startsWith(GATEWAY);
+      assertThat(run("hidden")).as("a drop outranks a routing rule").isEqualTo(GATEWAY);
       host.sh(drop + "docker_gwbridge; rm /run/nft-broken");
-      assertThat(run("hidden")).startsWith(BRIDGE);
+      assertThat(run("hidden")).isEqualTo(BRIDGE);
       assertThat(getsOut("hidden")).isFalse();
     } finally {
       host.sh("rm -f /run/nft-broken; iptables -F DOCKER-USER; ip rule del lookup 100 || true");
@@ -147,14 +151,11 @@ class DockerFirewallTest {
   }
 
   @Test
-  void aNatRuleForDockersPoolMovesAutoToTheBridgeAndOnlyWarnsOnOne() {
+  void aNatRuleForDockersPoolChangesNeitherMode() {
     String rule = " POSTROUTING -t nat -s 172.16.0.0/12 -o eth0 -j SNAT --to-source 192.0.2.1";
     host.sh("iptables -I" + rule);
     try {
-      assertThat(run("hidden")).startsWith(BRIDGE);
-      assertThat(run("auto")).startsWith(BRIDGE);
-      assertThat(run("one")).startsWith(GATEWAY);
-      awaitWarning("docker-two-interfaces", "docker-firewall-bypassed", "SNAT");
+      assertNoFalseAlarm();
     } finally {
       host.sh("iptables -D" + rule);
     }
@@ -165,14 +166,13 @@ class DockerFirewallTest {
     host.sh(
         "nft 'table inet mine { chain c { type filter hook forward priority 0; counter; }; }'; touch /run/nft-broken; ip rule add to 198.51.100.1 lookup 99");
     try {
-      assertThat(run("auto")).startsWith(BRIDGE);
-      assertRefused(host, "docker run --rm --network one-net busybox true", "table inet mine");
-      awaitWarning("docker-two-interfaces", "docker-firewall-unreadable", "table inet mine");
+      assertThat(run("hidden")).isEqualTo(BRIDGE);
+      awaitWarning("docker-firewall-unreadable", "table inet mine");
       host.sh("ip rule add from 10.70.0.0/16 lookup 98");
-      assertThat(run("hidden")).as("a known rule needs the gateway").startsWith(GATEWAY);
+      assertThat(run("hidden")).as("a known rule needs the gateway").isEqualTo(GATEWAY);
       host.sh("ip rule del lookup 98");
       host.sh("rm /run/nft-broken");
-      assertThat(run("auto")).startsWith(GATEWAY);
+      assertNoFalseAlarm();
     } finally {
       host.sh("rm -f /run/nft-broken; nft delete table inet mine; ip rule del lookup 99");
     }
@@ -185,13 +185,13 @@ class DockerFirewallTest {
       host.sh("ufw --force enable");
       assertNoFalseAlarm();
       host.sh("ufw allow in on wfb+ to any port 5432 proto tcp");
-      assertThat(run("hidden")).startsWith(GATEWAY);
+      assertThat(run("hidden")).isEqualTo(GATEWAY);
       host.sh("ufw allow from 172.16.0.0/12 to any port 5432 proto tcp");
       assertNoFalseAlarm();
       host.sh("ufw route deny from 10.70.0.0/16; ufw route deny in on docker_gwbridge");
       assertThat(run("hidden"))
           .as("Docker accepts its traffic before ufw's twin")
-          .startsWith(GATEWAY);
+          .isEqualTo(GATEWAY);
     } finally {
       host.sh("ufw --force reset; iptables -P FORWARD DROP");
     }
@@ -206,7 +206,7 @@ class DockerFirewallTest {
       host.startDocker();
       assertNoFalseAlarm();
       host.sh("firewall-cmd --zone=weft --add-port=6443/tcp");
-      assertThat(run("hidden")).as("the zone docker accepts that port too").startsWith(BRIDGE);
+      assertThat(run("hidden")).as("the zone docker accepts that port too").isEqualTo(BRIDGE);
       String jail = "firewall-cmd --permanent --policy=jail ";
       host.sh(
           """
@@ -216,19 +216,18 @@ class DockerFirewallTest {
           """
               .formatted(jail, OUTSIDE));
       reloadFirewalld();
-      assertThat(run("auto")).startsWith(BRIDGE);
-      assertThat(getsOut("auto")).isFalse();
-      assertRefused(host, "docker run --rm --network one-net busybox true", "jail", "zone 'weft'");
+      assertThat(run("hidden")).isEqualTo(BRIDGE);
+      assertThat(getsOut("hidden")).isFalse();
 
       host.sh(jail + "--add-ingress-zone=weft");
       reloadFirewalld();
-      assertThat(run("hidden")).startsWith(BRIDGE);
-      assertThat(run("one")).startsWith(GATEWAY);
+      assertThat(run("hidden")).isEqualTo(BRIDGE);
+      assertThat(run("one")).isEqualTo(GATEWAY);
       assertThat(getsOut("one")).isFalse();
 
       host.sh(jail + "--remove-ingress-zone=docker");
       reloadFirewalld();
-      assertThat(run("hidden")).startsWith(GATEWAY);
+      assertThat(run("hidden")).isEqualTo(GATEWAY);
       assertThat(getsOut("hidden")).isFalse();
       awaitWarning("docker-gateway-kept", "jail");
     } finally {

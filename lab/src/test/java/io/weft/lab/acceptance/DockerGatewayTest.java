@@ -47,7 +47,7 @@ class DockerGatewayTest {
       host.sh("mkdir /run/www; hostname >/run/www/index.html; busybox httpd -h /run/www");
     }
     one.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
-    createNetwork(hosts, "blue", "--docker-interfaces auto --subnet6 fd00:32::/64");
+    createNetwork(hosts, "blue", "--docker-interfaces one --subnet6 fd00:32::/64");
     createNetwork(hosts, "solo", "--docker-interfaces one --subnet6 fd00:33::/64");
     serve(one, "app", "--network blue --add-host home:host-gateway");
     serve(two, "db", "--network blue");
@@ -96,9 +96,8 @@ class DockerGatewayTest {
     one.sh("docker run --rm --network blue busybox ping -c1 -W20 " + OUTSIDE);
     assertThat(one.sh(fetch("app", "home"))).isEqualTo("h1");
     assertRefused(one, fetch("app", "[2001:db8::254]"), "unreachable");
-    assertThat(one.sh("weft explain app " + OUTSIDE + " tcp/80"))
-        .doesNotContain("own-address")
-        .endsWith("no problem found");
+    assertThat(one.sh("weft explain app " + OUTSIDE + " tcp/80")).endsWith("no problem found");
+
     eventually(() -> assertThat(one.sh("weft flows")).containsPattern("app.*" + OUTSIDE));
   }
 
@@ -171,15 +170,6 @@ class DockerGatewayTest {
   }
 
   @Test
-  void aContainerWithPortsKeepsDockerPortAndExplainNamesItsSecondAddress() {
-    serve(one, "front", "--network blue -p 8080:80");
-    assertThat(one.sh("docker port front")).contains("0.0.0.0:8080");
-    awaitOutput(one, fetch("app", "192.0.2.1:8080"), "front");
-    assertThat(two.sh("weft explain db front tcp/80"))
-        .contains("front also has 172.", "weft network update blue --docker-interfaces hidden");
-  }
-
-  @Test
   void weftPublishesPortsAsDockerWould() {
     serve(one, "site", "--network solo -p 8090:80 -p 127.0.0.1:8091:80 -p 80 -p [::]:8093:80");
     assertThat(interfaces("site")).isOne();
@@ -208,41 +198,14 @@ class DockerGatewayTest {
   }
 
   @Test
-  void aFirewallRuleForDockersBridgeIsNotBypassed() {
-    one.sh("iptables -I DOCKER-USER -i docker_gwbridge -p tcp -d " + OUTSIDE + " -j DROP");
-    try {
-      assertRefused(
-          one,
-          "docker run --rm --network solo -p 8092:80 busybox true",
-          "DOCKER-USER",
-          "add the same rule");
-      serve(one, "fenced", "--network blue");
-      assertUnreachable(one, in("fenced"), OUTSIDE);
-      eventually(
-          () ->
-              assertThat(warnings()).contains("docker-two-interfaces", "docker-firewall-bypassed"));
-      one.sh(
-          "iptables -I DOCKER-USER -i wfb+ -p tcp -d "
-              + OUTSIDE
-              + " -j DROP; docker restart fenced");
-      assertThat(interfaces("fenced")).isOne();
-      assertUnreachable(one, in("fenced"), OUTSIDE);
-      eventually(() -> assertThat(warnings()).doesNotContain("docker-"));
-    } finally {
-      one.sh("iptables -F DOCKER-USER");
-    }
-  }
-
-  @Test
   void oneCommandSwitchesANetworkAndFixedAddressesStayFree() {
-    createNetwork(hosts, "legacy", "--subnet 10.90.0.0/24 --docker-interfaces two");
+    createNetwork(hosts, "legacy", "--subnet 10.90.0.0/24");
     serve(one, "old", "--network legacy --ip 10.90.0.2");
     assertThat(interfaces("old")).isEqualTo(2);
-    one.sh("ip route add 10.90.0.128/25 via " + OUTSIDE);
-    one.sh("weft network update legacy --docker-interfaces auto; docker restart old");
-    eventually(() -> assertThat(warnings()).contains("route to 10.90.0.128/25"));
-    awaitOutput(one, "docker exec old ip -o -4 address | grep -c eth", "1");
-    one.sh("ip route del 10.90.0.128/25; docker restart old");
+    for (String mode : List.of("two", "auto")) {
+      assertRefused(one, "weft network update legacy --docker-interfaces " + mode, "with 'hidden'");
+    }
+    one.sh("weft network update legacy --docker-interfaces one; docker restart old");
     assertThat(interfaces("old")).isOne();
     one.sh("for n in 1 3; do docker run --rm --network legacy --ip 10.90.0.$n busybox true; done");
   }
@@ -285,7 +248,8 @@ class DockerGatewayTest {
       String run =
           "docker run --rm --network aaa --network name=%s,gw-priority=1 %s busybox ip route";
       assertThat(one.sh(run.formatted("solo", ""))).contains("default via 10.");
-      assertRefused(one, run.formatted("blue", "-p 8096:80"), "gw_priority");
+      createNetwork(hosts, "routed", "");
+      assertRefused(one, run.formatted("routed", "-p 8096:80"), "gw_priority");
     }
   }
 

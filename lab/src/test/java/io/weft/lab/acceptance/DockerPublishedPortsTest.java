@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The policy key {@code filterPublished}, with clients on the hosts' router. */
+/** Ingress policy for published ports, with clients on the hosts' router. */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerPublishedPortsTest {
@@ -116,23 +116,13 @@ class DockerPublishedPortsTest {
     one.sh(steps.get(0));
     awaitOutput(outside, curl(OFFICE, port), "db");
     eventually(
-        () ->
-            assertThat(one.run("weft policy suggest shop").out())
-                .contains("filterPublished: true", OFFICE + "/32"));
-
-    eventually(
-        () -> assertThat(apply("shop", "allow: []")).contains("5432:5432/tcp", "filterPublished"));
-    assertThat(warnings()).contains("published-port-open", "5432:5432/tcp", "filterPublished");
-    assertThat(outside.sh(curl(STRANGER, port))).isEqualTo("db");
-    assertThat(one.sh("weft policy explain " + STRANGER + " db tcp/5432")).contains("published");
-    assertThat(one.sh("weft status; nft list ruleset")).doesNotContain("mark-published");
-    assertThat(apply("shop", "allow: [{ports: [tcp/5432]}]")).doesNotContain("filterPublished");
-    assertThat(warnings()).doesNotContain("published-port-open");
+        () -> assertThat(one.run("weft policy suggest shop").out()).contains(OFFICE + "/32"));
 
     one.sh(steps.get(1));
     eventually(() -> assertClosed(STRANGER, port));
     assertOnly(OFFICE, STRANGER, port);
     assertClosed(STRANGER6, "[2001:db8::1]:5432");
+    assertThat(one.succeeds("curl -sm1 localhost:5432")).as("the host").isFalse();
     assertThat(warnings()).doesNotContain("published-port-open");
     eventually(
         () ->
@@ -153,7 +143,9 @@ class DockerPublishedPortsTest {
       one.startAgent();
     }
     assertClosed(STRANGER, port);
-    one.sh("weft policy rm db");
+    one.sh(steps.get(3));
+    awaitOutput(one, "curl -sSm3 localhost:5432", "db");
+    one.sh("weft policy rm db; weft policy rm db-host");
     awaitOutput(outside, curl(STRANGER, port), "db");
     restartDocker();
   }
@@ -161,7 +153,7 @@ class DockerPublishedPortsTest {
   @Test
   @Tag("slow")
   void everyModeChecksTheRealAddressFromTheFirstPacket() {
-    for (String mode : List.of("hidden", "two", "auto", "one")) {
+    for (String mode : List.of("hidden", "one")) {
       one.sh("weft network create %1$s --docker-interfaces %1$s".formatted(mode));
       filter(mode);
       outside.spawn(

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class DockerRejectTest {
   @Test
-  void containersWithOneOrTwoInterfacesAreRefused() throws Exception {
+  void containersOfBothModesAreRefused() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("docker-reject", 1)) {
       DockerHosts.Host host = hosts.host(1);
       new Internet(hosts, "host-record=www.example.com,198.51.100.1").connect(host);
       host.startDocker();
       hosts.startCluster();
       Internet.importCurl(host, "curl");
-      for (String mode : List.of("one", "two")) {
+      for (String mode : List.of("one", "hidden")) {
         host.sh(
 """
 weft network create %1$s --docker-interfaces %1$s

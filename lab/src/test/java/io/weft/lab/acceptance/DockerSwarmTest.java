@@ -3,6 +3,7 @@ package io.weft.lab.acceptance;
 import static io.weft.lab.acceptance.DockerChecks.assertRefused;
 import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
 import static io.weft.lab.acceptance.DockerChecks.eventually;
+import static io.weft.lab.acceptance.DockerChecks.fetch;
 import static io.weft.lab.acceptance.DockerChecks.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,8 +45,36 @@ final class DockerSwarmTest {
       serve(host, "published", "--network blue -p 8080:80");
       awaitOutput(host, "curl -sSm3 127.0.0.1:8080", "published");
       assertRefused(hosts.router(), "curl -sSm3 192.0.2.1:8080", "connect");
-      awaitOutput(host, DockerChecks.fetch("published", "web"), "web");
+      awaitOutput(host, fetch("published", "web"), "web");
       assertThat(warnings(host)).doesNotContain("docker-defaults-ignored");
+    }
+  }
+
+  @Test
+  void swarmsTasksShareTheBridgeButCannotReachWeftsContainers() throws IOException {
+    try (DockerHosts hosts = DockerHosts.create("swarm", 1)) {
+      Host host = hosts.host(1);
+      host.startDocker();
+      host.sh(
+          "docker swarm init --advertise-addr 192.0.2.1; docker network create -d overlay --attachable tasks");
+      hosts.startCluster();
+      host.sh("weft network create blue");
+      awaitOutput(host, "docker network inspect -f '{{.Driver}}' blue", "weft");
+      serve(host, "web", "--network blue -p 8080:80");
+      serve(host, "task", "--network tasks -p 8081:80");
+      awaitOutput(hosts.router(), "curl -sSm3 192.0.2.1:8080 192.0.2.1:8081", "web\ntask");
+      awaitOutput(host, fetch("web", "192.0.2.1:8081"), "task");
+      awaitOutput(host, fetch("task", "192.0.2.1:8080"), "web");
+      assertThat(host.succeeds(fetch("task", DockerRouterTest.outerAddress(host, "web"))))
+          .isFalse();
+      assertThat(host.succeeds(fetch("web", DockerRouterTest.outerAddress(host, "task"))))
+          .isFalse();
+
+      // Swarm's network needs Docker's own interface once Weft's has gone.
+      host.sh("docker network connect tasks web");
+      awaitOutput(host, fetch("web", "task"), "task");
+      host.sh("docker network disconnect blue web");
+      eventually(() -> host.sh("docker exec web ping -c1 -W2 192.0.2.254"));
     }
   }
 

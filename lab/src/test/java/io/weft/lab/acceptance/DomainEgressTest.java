@@ -99,7 +99,7 @@ class DomainEgressTest {
           .connect(host);
       hosts.startCluster();
       host.startDocker();
-      List<String> modes = List.of("one", "two");
+      List<String> modes = List.of("one", "hidden");
       for (String mode : modes) {
         host.sh(
             "weft network create %1$s --subnet 10.7%2$d.0.0/16 --docker-interfaces %1$s"
@@ -109,7 +109,7 @@ class DomainEgressTest {
         host.spawn(
             mode,
             "docker run --name %s --network %<s --label app=%<s %s busybox "
-                    .formatted(mode, mode.equals("two") ? "--dns " + Internet.RESOLVER : "")
+                    .formatted(mode, mode.equals("hidden") ? "--dns " + Internet.RESOLVER : "")
                 + """
             sh -c 'for name in other.example.net inner.example.com; do nslookup $name; done
               (printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n"
@@ -131,8 +131,8 @@ class DomainEgressTest {
       }
       assertCustomRecordsObeyTheRules(host);
       // No policy of its second network selects the container, but those of its first still apply.
-      host.sh("docker network connect one two");
-      assertThat(host.run("weft policy explain --network one two 198.51.100.1 443").out())
+      host.sh("docker network connect one hidden");
+      assertThat(host.run("weft policy explain --network one hidden 198.51.100.1 443").out())
           .contains("no rule lists this port");
     }
   }

@@ -21,16 +21,14 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
   static final List<ParityDifference> ALL =
       List.of(
           difference(
-              "A container has a second interface, `eth1`, which carries the default route unless another network has a gateway. `docker inspect` shows no gateway",
-              "Outside traffic uses Docker's own `docker_gwbridge`, so that the host's rules for Docker apply",
+              "A container has a second interface, `eth1`, which is down and has no address. `docker inspect` shows no gateway",
+              "Docker then treats the container as a member of `docker_gwbridge`, so that the host's rules for Docker apply",
               shows("interfaces", "eth0; eth1"),
-              shows("default-route", "different"),
-              shows("default-route-with-macvlan", "different"),
               shows("inspect-gateway", "different")),
           difference(
-              "A container with `NET_ADMIN` sees its Weft address on `eth1` too",
-              "VPN clients and nested engines need an address on the default route's interface",
-              shows("addresses-with-net-admin", "eth0 <admin>; eth1 <admin>")),
+              "A container that is also on a network with a gateway takes its default route from that one",
+              "Docker prefers any network that names a gateway",
+              shows("default-route-with-macvlan", "different")),
           difference(
               "A server on the host sees an address of `docker_gwbridge`, not the container's Weft address",
               "The host's allow lists for Docker's address pool must keep matching",
@@ -40,9 +38,10 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               "Access is opt-in, because it covers the network's containers on every host",
               shows("from-host", NO_RESPONSE)),
           difference(
-              "The MTU of `eth0` is lower",
+              "The MTU of `eth0` is lower, also towards the outside",
               "VXLAN and encryption add headers",
-              shows("mtu", "lower")),
+              shows("mtu", "lower"),
+              shows("ping-full-size", NO_RESPONSE, "0.6.0")),
           difference(
               "Containers on different hosts can have the same name, which resolves to all of them",
               "Each engine checks only its own names",

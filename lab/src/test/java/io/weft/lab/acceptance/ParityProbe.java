@@ -27,6 +27,7 @@ record ParityProbe(String name, String onBridge, String script, boolean inCi) {
           probe("addresses-with-ports", "eth0 <web>", "addresses web"),
           probe("addresses-with-net-admin", "eth0 <admin>", "addresses admin"),
           probe("addresses-dual-stack", "eth0 <dual>; eth0 <dual, IPv6>", "addresses dual"),
+          probe("container-root", "0", "awk '{print $2}' /proc/${pid[app]}/uid_map"),
           probe("own-name", "<web>", "inside web awk '$2 == \"web\" {print $1}' /etc/hosts"),
           probe(
               "resolv-conf",
@@ -36,15 +37,49 @@ record ParityProbe(String name, String onBridge, String script, boolean inCi) {
               "source-address",
               "src <web>",
               "from web ip route get 203.0.113.9 | grep -o 'src [^ ]*'"),
+          probe("default-route", "same", "same $(next_hop app) $(network_gateway)"),
           probe(
-              "default-route",
-              "same",
-              "same $(next_hop app) $(docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' ${STACK}_default)"),
+              "address-on-default-route",
+              "<web>",
+              "addresses web | awk -v device=$(from web ip route show default | cut -d' ' -f5) '$1 == device {print $2}'"),
           probe("default-route-with-macvlan", "same", "same $(next_hop app) $(next_hop home)"),
           probe(
               "mtu",
               "1500",
               "from app ip link show eth0 | awk '/mtu/ {print $5 < 1500 ? \"lower\" : $5}'"),
+
+          // Its own rules, which name eth0
+          probe(
+              "own-firewall-inbound",
+              "web saw 192.0.2.254",
+              """
+              inside web httpd -h /www -p 83 2>/dev/null || true
+              own_rule web filter INPUT -p tcp --dport 83 -i eth0 -d ${address[web]} -j ACCEPT
+              own_rule web filter INPUT -p tcp --dport 83 -j DROP
+              get outside 192.0.2.1:818$INDEX
+              """),
+          probe(
+              "own-firewall-outbound",
+              MASQUERADED,
+              """
+              own_rule web filter OUTPUT -d 203.0.113.16 -o eth0 -j ACCEPT
+              own_rule web filter OUTPUT -d 203.0.113.16 -j DROP
+              get web 203.0.113.16
+              """),
+          probe(
+              "own-nat",
+              "web saw 192.0.2.254",
+              """
+              own_rule web nat PREROUTING -p tcp --dport 84 -j REDIRECT --to-ports 80
+              get outside 192.0.2.1:819$INDEX
+              """),
+          probe(
+              "after-flush",
+              "flushed saw 192.0.2.254; " + MASQUERADED,
+              """
+              TIMEOUT=60 from flushed nft flush ruleset
+              get outside 192.0.2.1:820$INDEX; get flushed 203.0.113.9
+              """),
 
           // What it reaches: other containers
           probe("peer", "web saw <app>", "get app web"),
@@ -91,6 +126,11 @@ record ParityProbe(String name, String onBridge, String script, boolean inCi) {
 
           // What it reaches: its host
           probe("host-gateway", "h1", "get app host:8091 | sed 's/ saw.*//'"),
+          probe("host-by-next-hop", "h1", "get app $(next_hop app):8091 | sed 's/ saw.*//'"),
+          probe(
+              "host-by-network-gateway",
+              "h1",
+              "get app $(network_gateway):8091 | sed 's/ saw.*//'"),
           probe("host-address", "h1", "get app 192.0.2.1:8091 | sed 's/ saw.*//'"),
           probe("host-allow-list", "h1", "get app host:5432 | sed 's/ saw.*//'"),
           probe("host-guarded-port", "h1", "get app host:8099 | sed 's/ saw.*//'"),

@@ -107,6 +107,20 @@ record ParitySetUp(String name, String boot, String rules, Map<String, String> o
                   "published-guarded", NO_RESPONSE,
                   "after-restart", "fresh saw <a bridge>; outside saw 192.0.2.1",
                   "after-reconnect", "fresh saw <a bridge>; outside saw 192.0.2.1")),
+          new ParitySetUp(
+              "no-userland-proxy",
+              "echo '{\"userland-proxy\": false}' >/etc/docker/daemon.json",
+              "",
+              Map.of("published-ipv6", NO_RESPONSE)),
+          new ParitySetUp(
+              "userns-remap",
+              """
+              echo nobody:200000:65536 | tee /etc/subuid >/etc/subgid
+              echo nogroup:200000:65536 >>/etc/subgid
+              echo '{"userns-remap": "nobody:nogroup"}' >/etc/docker/daemon.json
+              """,
+              "",
+              Map.of("container-root", "200000")),
           NAT,
           ROUTING,
           new ParitySetUp(

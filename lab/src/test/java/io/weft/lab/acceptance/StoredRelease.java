@@ -1,7 +1,10 @@
 package io.weft.lab.acceptance;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.weft.overlay.registry.state.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +28,12 @@ record StoredRelease(Path directory) {
 
   static List<StoredRelease> all() throws IOException {
     try (Stream<Path> files = Files.list(ROOT)) {
-      return files.filter(Files::isDirectory).sorted().map(StoredRelease::new).toList();
+      List<StoredRelease> all =
+          files.filter(Files::isDirectory).sorted().map(StoredRelease::new).toList();
+      assertThat(all)
+          .as("a release for each past level")
+          .hasSizeGreaterThanOrEqualTo(FeatureLevel.OLDEST);
+      return all;
     }
   }
 
@@ -40,11 +48,17 @@ record StoredRelease(Path directory) {
   List<Listing> listings(String... groups) throws IOException {
     return JSON
         .readerFor(Listing.class)
-        .<Listing>readValues(Files.readString(directory.resolve("listings.jsonl")))
+        .<Listing>readValues(migrate(Files.readString(directory.resolve("listings.jsonl"))))
         .readAll()
         .stream()
         .filter(listing -> List.of(groups).contains(listing.group()))
         .toList();
+  }
+
+  /** Applies the changes that the changelog announces for stored settings. */
+  private static String migrate(String listings) {
+    return listings.replaceAll(
+        "(\"dockerInterfaces\":\"|docker-interfaces: )(two|auto)\\b", "$1hidden");
   }
 
   /**

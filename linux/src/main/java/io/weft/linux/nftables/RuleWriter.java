@@ -644,6 +644,11 @@ public final class RuleWriter {
             NETWORK_HEADER, sourceAt(true), Field.source(true).bytes(), false, L4CSUM_PSEUDOHDR);
   }
 
+  /** Rewrites an IPv6 packet's destination. The rule must match that family first. */
+  public RuleWriter setIpv6Destination(Inet6Address address) {
+    return set(NETWORK_HEADER, destinationAt(true), address.getAddress(), false);
+  }
+
   /** Copies a field of an IPv6 packet into its destination address. */
   public RuleWriter setIpv6Destination(Field address) {
     family(true);

@@ -88,7 +88,9 @@ final class PolicyManager implements Manager {
                         Problem.warn(
                             "policy-weakened",
                             weak.detail()
-                                + (ignoresPublished ? ", and 'filterPublished' has no effect" : ""),
+                                + (ignoresPublished
+                                    ? ", and it does not cover every client of published ports"
+                                    : ""),
                             weak.remedy())));
     if (!state.equals(reported)) {
       reported = state;

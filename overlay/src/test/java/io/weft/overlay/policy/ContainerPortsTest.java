@@ -57,23 +57,17 @@ class ContainerPortsTest {
 
   @Test
   void warnsOnlyOfPortsThatThePolicyWouldClose() {
-    String label = WeftLabels.PUBLISHED_PORTS;
+    assertThat(warning(WeftLabels.PUBLISHED_PORTS, "allow: []")).as("they are filtered").isEmpty();
+    String label = WeftLabels.FOREIGN_PORTS;
     assertThat(warning(label, "allow: [{from: {}}, {cidr: 192.0.2.0/24}]"))
-        .contains("53:53/udp, 8080:80/tcp", "filterPublished: true");
+        .contains("53:53/udp, 8080:80/tcp", "another driver's network");
     assertThat(warning(label, "allow: [{ports: [udp/53, tcp/8080]}]"))
         .contains("8080:80/tcp")
         .doesNotContain("udp");
     for (String keys :
-        List.of(
-            "allow: [{}]",
-            "allow: [{cidr: 0.0.0.0/0}]",
-            "egress: []",
-            "audit: true",
-            "filterPublished: true")) {
+        List.of("allow: [{}]", "allow: [{cidr: 0.0.0.0/0}]", "egress: []", "audit: true")) {
       assertThat(warning(label, keys)).as(keys).isEmpty();
     }
-    assertThat(warning(WeftLabels.FOREIGN_PORTS, "filterPublished: true"))
-        .contains("another driver's network");
   }
 
   @Test

@@ -327,25 +327,6 @@ class DomainRulesTest {
   }
 
   @Test
-  void grantsReachADockerPortThatAppearsAfterTheLookup() throws IOException {
-    addUplink();
-    enforce(RULE);
-    answer("a.test", V4, SECOND);
-    host.sh(
-        "ip link add docker_gwbridge up type bridge; ip address add 172.18.0.254/24 dev docker_gwbridge");
-    host.sh(
-        "ip link add veth1 master docker_gwbridge up type veth peer name eth1 netns "
-            + job.netns());
-    job.sh(
-        "ip address add 172.18.0.1/24 dev eth1; ip link set eth1 up; ip route replace default via 172.18.0.254");
-    host.awaitPorts();
-    rig.sync();
-    assertOnlyUnusedGrantsExpire();
-    reject(RULE);
-    assertRejected(SECOND);
-  }
-
-  @Test
   void onlyASolicitedDnsResponseIsLogged() throws Exception {
     addUplink();
     rig.sync();
@@ -464,29 +445,6 @@ class DomainRulesTest {
 
   private String listSets(String prefix) {
     return host.sh("nft list ruleset bridge | sed -n '/set " + prefix + "/,/}/p'");
-  }
-
-  @Test
-  void containersOfOtherDriversAreNotSampled() throws InterruptedException {
-    host.sh(
-        "ip link add docker_gwbridge address 02:00:00:00:00:fe up type bridge; ip address add 172.18.0.254/24 dev docker_gwbridge");
-    List<Pod> pods = List.of(job, outside);
-    for (int n = 1; n <= pods.size(); n++) {
-      Pod pod = pods.get(n - 1);
-      host.sh(
-          "ip link add veth%d master docker_gwbridge up type veth peer name eth1 netns %s"
-              .formatted(n, pod.netns()));
-      pod.sh("ip address add 172.18.0.%d/24 dev eth1; ip link set eth1 up".formatted(n));
-    }
-    host.awaitPorts();
-    for (int tries = 0;
-        tries < 60 && !listSets("flows-docker-foreign").contains("elements");
-        tries++) {
-      Thread.sleep(500);
-      rig.sync();
-    }
-    pods.forEach(pod -> pod.sh("ping -c 1 -w 20 172.18.0.254"));
-    assertThat(listSets("flows-seen")).contains("172.18.0.1 ").doesNotContain("172.18.0.2 ");
   }
 
   @Test

@@ -27,8 +27,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +38,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class PolicyEnforcerTest {
   private static final String DB =
@@ -299,88 +296,17 @@ class PolicyEnforcerTest {
   }
 
   @Test
-  void aContainerKeepsToItsAddressesOnDockersBridge() {
-    joinDockersBridge();
-    host.sh(
-        "ip address add 172.18.0.254/16 dev docker_gwbridge; ip address add fd18::fe/64 dev docker_gwbridge nodad");
-    other.sh("ip address add fd18::3/64 dev eth1 nodad");
-    rig.enforce(DB);
-    other.sh("ip address add 172.18.0.1/16 dev eth1; ip address add fd18::1/64 dev eth1 nodad");
-    host.restart();
-    rig.sync();
-    other.sh("ping -c1 -w10 -I 172.18.0.3 172.18.0.254; ping -c1 -w10 -I fd18::3 fd18::fe");
-    for (String forged :
-        List.of(
-            "! ping -c1 -W0.05 -I 172.18.0.1 172.18.0.254",
-            "! ping -c1 -W0.05 -I fd18::1 fd18::fe",
-            "ip link set eth1 address 02:00:00:00:09:09; ! ping -c1 -W0.05 172.18.0.254")) {
-      long before = spoofed();
-      other.sh(forged);
-      assertThat(spoofed()).as(forged).isGreaterThan(before);
-    }
-  }
-
-  @Test
-  void aPortThatCannotBePinnedIsReportedAndRetried(@TempDir Path directory) throws IOException {
-    joinDockersBridge();
-    rig.store(DB);
-    Path netns = directory.resolve("netns");
-    FilterNetwork n = host.plan(rig.pods).networks().getFirst();
-    FilterNetwork.Port port = n.ports().get(db.record().id());
-    var ports =
-        n.ports()
-            .with(
-                db.record().id(),
-                new FilterNetwork.Port(port.port().withNetns(netns.toString()), port.identity()));
-    var plan =
-        new DesiredPolicy(
-            1,
-            List.of(
-                new FilterNetwork(
-                    n.vni(), true, n.policies(), ports, n.addresses(), n.gateway(), n.preserved())),
-            false);
-    host.apply(plan, true);
-    host.apply(plan, true); // consumes the first pass's link notifications
-    assertThat(host.enforcer.weakness().orElseThrow().detail()).contains("veth1");
-    Files.createSymbolicLink(netns, db.netns());
-    host.apply(plan, true);
-    assertThat(host.enforcer.weakness()).isEmpty();
-    assertThat(host.sh("nft list set bridge weft-policy docker-ports")).contains("veth1");
-  }
-
-  @Test
-  void aContainerThatMovesItsGatewayInterfaceKeepsItsEgressPolicy() {
+  void dockersOwnInterfaceIsNoWayAroundAnEgressPolicy() {
     joinDockersBridge();
     host.sh("ip address add 172.18.0.254/16 dev docker_gwbridge");
-    var nested = rig.newNamespace();
-    db.sh("ip link set eth1 netns " + PolicyRig.path(nested));
-    PolicyRig.sh(nested, "ip address add 172.18.0.1/16 dev eth1; ip link set eth1 up");
-    PolicyRig.sh(nested, "ping -c1 -w10 172.18.0.254");
+    db.sh("ping -c1 -w10 172.18.0.254");
     rig.store("{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}");
     for (int agent = 0; agent < 2; agent++) {
       rig.sync();
       other.sh("ping -c1 -w10 172.18.0.254");
-      PolicyRig.sh(nested, "! ping -c1 -W0.1 172.18.0.254");
+      db.sh("! ping -c1 -W0.1 172.18.0.254");
       host.restart();
     }
-    rig.sync();
-    host.sh("nft flush ruleset; ip link del veth3");
-    host.apply(host.plan(rig.pods), true);
-    assertThat(host.sh("nft list set bridge weft-policy docker-owners"))
-        .contains("veth1")
-        .doesNotContain("veth3");
-  }
-
-  @Test
-  void aGatewayPortIsPinnedOnceDockerHasConfiguredIt() {
-    joinDockersBridge();
-    db.sh("ip link set eth1 down");
-    rig.enforce(DB);
-    rig.sync();
-    assertThat(host.sh("nft list set bridge weft-policy docker-ports")).doesNotContain("veth1");
-    db.sh("ip link set eth1 up");
-    rig.sync();
-    assertThat(host.sh("nft list set bridge weft-policy docker-ports")).contains("veth1");
   }
 
   @Test
@@ -437,10 +363,6 @@ class PolicyEnforcerTest {
     assertEnforced();
   }
 
-  private long spoofed() {
-    return host.namespace.call(() -> DropCounters.read(host.enforcer.kernel())).spoofed();
-  }
-
   @Test
   void aResyncRepairsThePlainCopyWithoutANotification() {
     rig.enforce(DB, UNUSED);
@@ -475,13 +397,6 @@ class PolicyEnforcerTest {
                 .withNetns(late.netns().toString()));
     rig.sync();
     assertDelivery(web, late, 53, true);
-  }
-
-  @Test
-  void dockersGatewayBridgeIsNoWayIn() {
-    joinDockersBridge();
-    rig.enforce(DB);
-    other.sh("! ping -c1 -W0.2 172.18.0.1");
   }
 
   @Test

@@ -142,7 +142,7 @@ public final class NetworkResource {
       value = "PATCH /v1/networks/{network}",
       summary = "Change a network",
       description =
-          "Omitted settings stay. dockerInterfaces (hidden, one, two or auto) applies to each container when it next starts."
+          "Omitted settings stay. dockerInterfaces (hidden or one) applies to each container when it next starts."
               + " kind (overlay or internal) changes only while the network has no endpoints."
               + " ingressBandwidth and egressBandwidth (such as 10mbit, or unlimited) apply at once.")
   @SchemaName("NetworkDetails")
@@ -251,7 +251,7 @@ public final class NetworkResource {
         Objects.toString(n.reserved(), null),
         n.kind().text(),
         n.labelServices(),
-        n.kind() == NetworkKind.POOL ? null : n.dockerInterfaces().text(),
+        n.kind() == NetworkKind.POOL ? null : n.migrated().dockerInterfaces().text(),
         limits.get(BandwidthOptions.INGRESS),
         limits.get(BandwidthOptions.EGRESS));
   }

@@ -37,7 +37,7 @@ final class ManifestTest extends ManifestRig {
       networks:
         - {name: automatic, ingress-bandwidth: 1.5Mi, egress-bandwidth: unlimited}
         - {name: blue, subnet: 10.32.0.0/16, subnet6: "fd00:1::/64", vni: 7, mtu: 1300, host-block: /26,
-           reserve: 10.32.255.0/24, compose-key: default, label-services: yes, docker-interfaces: two}
+           reserve: 10.32.255.0/24, compose-key: default, label-services: yes, docker-interfaces: one}
         - {name: closed, kind: internal, subnet: 10.90.0.0/16, subnet6: "fd00:90::/64", ip-range: 10.90.8.0/29,
            ip-range6: "fd00:90::/112", aux-addresses: {nas: 10.90.8.2, "no": 10.90.0.9}, aux-addresses6: {nas: "fd00:90::2"}}
       services:
@@ -90,13 +90,13 @@ final class ManifestTest extends ManifestRig {
   void onlyAStatedKeySwitchesANetwork() throws Exception {
     apply(BLUE);
     assertThat(export()).contains("docker-interfaces: hidden");
-    String two = "networks: [{name: blue, docker-interfaces: two}]";
+    String two = "networks: [{name: blue, docker-interfaces: one}]";
     assertThat(warnings("default", two)).contains("when it next starts");
     apply(two);
     assertThat(apply(BLUE)).isEmpty();
 
     apply("networks: [{name: blue, kind: internal}]");
-    assertThat(export()).contains("kind: internal", "docker-interfaces: two");
+    assertThat(export()).contains("kind: internal", "docker-interfaces: one");
     assertThatThrownBy(() -> apply(BLUE)).hasMessageContaining("add 'kind: internal'");
     apply("networks: [{name: blue, kind: overlay}]");
     assertThat(export()).doesNotContain("internal");

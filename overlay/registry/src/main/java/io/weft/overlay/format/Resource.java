@@ -41,7 +41,7 @@ public sealed interface Resource {
               .reserving(n.reserved())
               .withComposeKey(n.composeKey())
               .withRanges(n.ranges()),
-          n.settings());
+          n.migrated().settings());
     }
 
     @Override

@@ -133,6 +133,13 @@ public record Network(
     return settings.valueOf(NetworkSetting.DOCKER_INTERFACES);
   }
 
+  /** This network with {@code hidden} in place of a mode that users can no longer choose. */
+  public Network migrated() {
+    return kind() == NetworkKind.POOL || dockerInterfaces() == DockerInterfaces.ONE
+        ? this
+        : with(NetworkSettings.of(NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.HIDDEN));
+  }
+
   /** The limits of each endpoint that has no bandwidth label. */
   public Bandwidth bandwidth() {
     return settings.bandwidth();

@@ -142,6 +142,21 @@ class FeatureLevelTest {
     assertThat(restored("old").dockerInterfaces()).isEqualTo(DockerInterfaces.HIDDEN);
   }
 
+  @Test
+  void level7MovesTwoAndAutoToTheRouter() throws Exception {
+    commands.done(RaiseFeatureLevel.to(6, commands.state));
+    for (DockerInterfaces mode : DockerInterfaces.values()) {
+      commands.done(CreateNetwork.named(mode.text()).withDockerInterfaces(mode));
+    }
+    assertThat(restored("auto").dockerInterfaces()).isEqualTo(DockerInterfaces.AUTO);
+
+    commands.done(RaiseFeatureLevel.to(7, commands.state));
+    for (String name : List.of("two", "auto", "hidden")) {
+      assertThat(restored(name).dockerInterfaces()).as(name).isEqualTo(DockerInterfaces.HIDDEN);
+    }
+    assertThat(restored("one").dockerInterfaces()).isEqualTo(DockerInterfaces.ONE);
+  }
+
   private Network restored(String name) throws Exception {
     return RegistryState.restore(commands.state.snapshot()).network(name).orElseThrow();
   }

@@ -1,7 +1,6 @@
 package io.weft.runtimes.docker.engine;
 
 import io.weft.overlay.registry.ComposeOrigin;
-import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Network;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,11 +39,7 @@ public final class ComposeLabels {
     ComposeOrigin origin = network.composeOrigin();
     Map<String, String> labels = new TreeMap<>();
     labels.put(KEY, key);
-    // A released stack may use a hand-made network without naming the driver. Given the other
-    // labels, Compose would replace it with a bridge.
-    if (network.composeKey().isEmpty() && network.dockerInterfaces() == DockerInterfaces.TWO) {
-      return labels;
-    }
+
     labels.put(HASH, origin.hash().isEmpty() ? UNKNOWN_HASH : origin.hash());
     if (!origin.project().isEmpty()) {
       labels.put(PROJECT, origin.project());

@@ -30,6 +30,9 @@ public final class FakeEngine implements AutoCloseable {
   /** The paths whose requests are accepted, but get no response. */
   public final Set<String> stalled = ConcurrentHashMap.newKeySet();
 
+  /** The path of every request so far. */
+  public final List<String> requests = new CopyOnWriteArrayList<>();
+
   /** Receives each request's method, after the response is computed and before it is sent. */
   public volatile Consumer<String> onRequest = _ -> {};
 
@@ -70,6 +73,7 @@ public final class FakeEngine implements AutoCloseable {
       return; // the client was interrupted
     }
     String[] line = head.getFirst().split(" ", -1);
+    requests.add(line[1]);
     if (stalled.contains(line[1])) {
       return;
     }

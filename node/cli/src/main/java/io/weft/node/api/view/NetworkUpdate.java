@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a network that can change; null keeps the current value.
  *
  * @param labelServices whether its endpoints' labels may define services
- * @param dockerInterfaces "hidden", "one", "two" or "auto"
+ * @param dockerInterfaces "hidden" or "one"
  * @param kind "overlay" or "internal"
  * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
  *     "10mbit" or "unlimited"

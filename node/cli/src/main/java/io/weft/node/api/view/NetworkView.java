@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param reserved a CIDR in {@code subnet} for explicitly requested addresses, or null
  * @param kind "overlay", "internal" (no route out) or "pool" (addresses only)
  * @param labelServices whether its endpoints' labels may define services
- * @param dockerInterfaces "hidden", "one", "two" or "auto"; null for a pool
+ * @param dockerInterfaces "hidden" or "one"; null for a pool
  * @param ingressBandwidth with {@code egressBandwidth}, each endpoint's default limit, such as
  *     "10mbit"; null if unlimited
  */

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example:", "  weft network create blue --subnet 10.32.0.0/16"})
 public final class NetworkCommand extends CommandGroup {
   private static final String DOCKER_INTERFACES_HELP =
-      "How Docker containers reach the outside: hidden (through docker_gwbridge, whose address they do not see), one (through Weft's gateway), two (hidden, but with the address visible) or auto (two if they publish ports, otherwise one).";
+      "How Docker containers reach the outside: hidden (through a router on docker_gwbridge) or one (through Weft's gateway).";
 
   static final class Limits {
     @Option(

@@ -9,15 +9,10 @@ import io.weft.overlay.registry.CaRotation;
 import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
-import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.GossipEpochs;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
-import io.weft.overlay.registry.Network;
-import io.weft.overlay.registry.NetworkKind;
-import io.weft.overlay.registry.NetworkSetting;
-import io.weft.overlay.registry.NetworkSettings;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
@@ -246,14 +241,9 @@ public final class RegistryData {
   public void raiseFeatureLevel(int level) {
     featureLevel = level;
     if (Capability.DOCKER_ROUTER.availableAt(level)) {
-      NetworkSettings hidden =
-          NetworkSettings.of(NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.HIDDEN);
-      for (Network network : List.copyOf(networks.all())) {
-        if (network.kind() != NetworkKind.POOL
-            && DockerInterfaces.of(network.dockerInterfaces().text()).isEmpty()) {
-          networks.replace(network.with(hidden));
-        }
-      }
+      List.copyOf(networks.all()).stream()
+          .filter(network -> !network.equals(network.migrated()))
+          .forEach(network -> networks.replace(network.migrated()));
     }
   }
 }

@@ -13,6 +13,7 @@ import io.weft.testing.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -21,10 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Containers that leave through docker_gwbridge, but see only their Weft addresses. */
+/** Containers with one working interface, for which the router stands in on docker_gwbridge. */
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class DockerHiddenAddressTest {
+class DockerRouterTest {
   private static final String OUTSIDE = "192.0.2.254";
   private static final String OUTSIDE6 = "[2001:db8::254]";
 
@@ -48,7 +49,7 @@ class DockerHiddenAddressTest {
 
   @BeforeAll
   void start() throws IOException {
-    hosts = DockerHosts.create("hidden");
+    hosts = DockerHosts.create("router");
     one = hosts.host(1);
     router = hosts.router();
     one.startDocker(FLAGS);
@@ -72,6 +73,7 @@ class DockerHiddenAddressTest {
   @AfterEach
   void removeContainers() {
     assertThat(String.valueOf(one.client().status().warnings())).doesNotContain("docker-address");
+    one.sh("weft policy rm out || true");
     DockerChecks.assertCleanAfterRemoval(one);
   }
 
@@ -130,27 +132,19 @@ class DockerHiddenAddressTest {
         .contains("src " + address(one, "quiet"));
     for (String name : List.of("quiet", "front")) {
       awaitOutput(one, fetch(name, OUTSIDE6), "h254");
-      one.sh(in(name) + "ping -c1 -W20 -M do -s 1472 " + OUTSIDE);
+      one.sh(in(name) + "ping -c1 -W20 -s 4000 " + OUTSIDE);
+      assertThat(one.sh(in(name) + "ip route; " + in(name) + "ip -6 route")).doesNotContain("eth1");
     }
-
-    String uplinkAddress = "ip -o -6 address show eth1 | awk '{print $4}' | cut -d/ -f1";
-    String linkLocal = "[" + one.sh(in("front") + uplinkAddress) + "%25eth1]";
-    one.sh("ip6tables -I FORWARD -j ACCEPT"); // as with an engine that has ip6tables off
-    awaitOutput(one, in("front") + "curl -sSm3 " + linkLocal, "front");
-    assertThat(one.succeeds(in("quiet") + "curl -sm1 " + linkLocal)).isFalse();
-    one.sh("ip6tables -D FORWARD -j ACCEPT");
 
     one.sh("docker exec front httpd -h /tmp -p " + address(one, "front") + ":81");
     awaitOutput(router, "curl -sSm3 192.0.2.1:8081", "front");
     one.spawn(
         "udp",
         in("front")
-            + "dnsmasq -k -C /dev/null --no-resolv --pid-file= -p 82 --host-record=a.test,203.0.113.7");
+            + "dnsmasq -k -C /dev/null --no-resolv --pid-file= --interface=eth0 -p 82 --host-record=a.test,203.0.113.7");
     awaitOutput(router, "dig +short +tries=1 -p 8082 @192.0.2.1 a.test", "203.0.113.7");
     one.kill("udp");
-    assertThat(one.sh("weft explain quiet " + OUTSIDE + " tcp/80"))
-        .doesNotContain("own-address")
-        .endsWith("no problem found");
+    assertThat(one.sh("weft explain quiet " + OUTSIDE + " tcp/80")).endsWith("no problem found");
   }
 
   @Test
@@ -186,14 +180,6 @@ class DockerHiddenAddressTest {
     assertSees("app", "dual");
     assertUsesDockersBridge("app", 8080);
 
-    createNetwork(hosts, "open", "--docker-interfaces two");
-    one.sh("docker network connect open app");
-    assertThat(visible("app")).anyMatch(ip -> ip.startsWith("172.30."));
-    assertUsesDockersBridge("app", 8080);
-    one.sh("docker network disconnect open app");
-    assertSees("app", "dual");
-    assertUsesDockersBridge("app", 8080);
-
     one.sh("docker network disconnect dual app; docker network connect blue app");
     assertSees("app", "blue");
     one.sh("docker restart app");
@@ -222,13 +208,15 @@ class DockerHiddenAddressTest {
   }
 
   @Test
-  void aRuntimeWithItsOwnStackGetsAnAddressOnEveryInterface() {
+  void aRuntimeThatCopiesTheInterfacesFindsThemReady() {
     serve(one, "quiet", "--network dual --runtime runsc");
     serve(one, "front", "--network dual --runtime runsc -p 8080:80");
-    assertThat(one.sh("docker exec quiet ls /sys/class/net")).doesNotContain("eth1");
+    assertSees("front", "dual");
+    assertThat(one.sh("docker exec front ls /sys/class/net").contains("eth1"))
+        .as("an older engine would start it before the router takes over")
+        .isEqualTo(one.dockerVersion() >= 28);
     awaitOutput(router, "curl -sSm3 192.0.2.1:8080", "front");
     awaitOutput(one, fetch("quiet", "front"), "front");
-    assertThat(visible("front")).anyMatch(ip -> ip.startsWith("172.30."));
   }
 
   @Test
@@ -265,18 +253,93 @@ class DockerHiddenAddressTest {
     one.sh("docker network disconnect plain app");
     assertSees("app", "dual");
 
-    // What a disconnect without the agent leaves, and a sidecar's firewall script.
+    awaitOutput(one, fetch("app", OUTSIDE), "h254");
+
     one.killAgent();
-    one.sh(
-        in("app")
-            + "sh -c 'ip route flush root 172.30.0.0/16; ip route del default; nft delete table inet weft-uplink'");
+    one.sh("ip link delete wfu0");
     one.startAgent();
     awaitOutput(one, fetch("app", OUTSIDE), "h254");
-    assertSees("app", "dual");
+    assertUsesDockersBridge("app", 8080);
   }
 
   @Test
-  void policyFlowsAndLimitsCoverTheUplink() {
+  void theRouterLeadsToNoOtherNetwork() {
+    serve(one, "left", "--network blue");
+    serve(one, "right", "--network dual");
+    awaitOutput(one, fetch("left", OUTSIDE), "h254");
+    awaitOutput(one, fetch("right", OUTSIDE), "h254");
+    for (String target : List.of(address(one, "right"), outerAddress(one, "right"))) {
+      assertThat(one.succeeds(in("left") + "curl -sm1 " + target)).as(target).isFalse();
+    }
+    serve(one, "foreign", "--network docker_gwbridge");
+    one.sh("iptables -I FORWARD -j ACCEPT"); // as after a flush of Docker's rules
+    try {
+      assertThat(one.succeeds(in("foreign") + "curl -sm1 " + outerAddress(one, "right"))).isFalse();
+      assertThat(one.succeeds(in("left") + "curl -sm1 " + outerAddress(one, "foreign"))).isFalse();
+    } finally {
+      one.sh("iptables -D FORWARD -j ACCEPT");
+    }
+    one.sh(in("left") + "ip address add %s/32 dev eth0".formatted(address(one, "right")));
+    assertThat(
+            one.succeeds(
+                in("left")
+                    + "curl -sm1 --interface %s %s".formatted(address(one, "right"), OUTSIDE)))
+        .as("with its neighbour's address")
+        .isFalse();
+  }
+
+  /** The address that Docker gave a container on docker_gwbridge. */
+  static String outerAddress(Host host, String container) {
+    return host.sh(
+        "docker network inspect -f \"{{(index .Containers \\\"$(docker inspect -f {{.Id}} %s)\\\").IPv4Address}}\" docker_gwbridge | cut -d/ -f1"
+            .formatted(container));
+  }
+
+  @Test
+  void theRouterNeverAnswersForAFormerOwnerOfAnAddress() {
+    serve(one, "former", "--network blue");
+    String outer = outerAddress(one, "former");
+    awaitOutput(one, "curl -sSm3 " + outer, "former");
+    // Without the agent, nobody can remove the translation.
+    one.killAgent();
+    try {
+      one.sh("kill -KILL $(docker inspect -f {{.State.Pid}} former)");
+      eventually(
+          Duration.ofMinutes(3),
+          () -> serve(one, "heir-$RANDOM", "-l heir --network docker_gwbridge --ip " + outer));
+      one.sh("ip neighbour flush dev docker_gwbridge");
+      assertThat(one.sh("busybox arping -c3 -w4 -I docker_gwbridge " + outer + " || true"))
+          .contains("reply from")
+          .doesNotContain("0e:77:66:74");
+      eventually(() -> assertThat(one.sh("curl -sSm3 " + outer)).startsWith("heir"));
+    } finally {
+      one.startAgent();
+    }
+  }
+
+  @Test
+  void libtorrentAnnouncesToATracker() {
+    Prerequisite.TOOLS.require(
+        one.succeeds("/usr/bin/python3 -c 'import libtorrent'"), "install python3-libtorrent");
+    router.sh("printf d8:intervali900e5:peers0:e >/run/www/announce");
+    serve(one, "torrent", "--network blue -p 6881:6881");
+    assertSees("torrent", "blue");
+    one.sh(
+        in("torrent")
+            + """
+            timeout 60 /usr/bin/python3 -c 'import libtorrent as lt
+            off = dict.fromkeys(["enable_dht", "enable_lsd", "enable_upnp", "enable_natpmp"], False)
+            session = lt.session({**off, "alert_mask": lt.alert_category.tracker})
+            magnet = lt.parse_magnet_uri("magnet:?xt=urn:btih:" + "12" * 20 + "&tr=http://192.0.2.254/announce")
+            magnet.save_path = "/run"
+            session.add_torrent(magnet)
+            while not any(isinstance(alert, lt.tracker_reply_alert) for alert in session.pop_alerts()):
+                session.wait_for_alert(200)'
+            """);
+  }
+
+  @Test
+  void policyFlowsAndLimitsCoverTheWayOut() {
     one.sh(
         "echo '{name: out, network: dual, select: {app: job}, egress: [{cidr: 192.0.2.0/24, ports: [tcp/80]}, {cidr: \"2001:db8::1/128\"}]}' | weft policy apply -");
     // A namespace inherits these settings from the machine, where load balancers need them.
@@ -297,7 +360,6 @@ class DockerHiddenAddressTest {
     one.sh("docker exec job sh -c 'head -c 300000 /dev/zero >/tmp/data'");
     router.sh("curl -sSf -m 60 -o /dev/null 192.0.2.1:8080/data");
     assertThat(Long.parseLong(one.sh(sent))).isGreaterThan(before + 300_000);
-    one.sh("weft policy rm out");
   }
 
   @Test
@@ -347,7 +409,7 @@ class DockerHiddenAddressTest {
         one,
         in("vpn")
             + "sh -c \"ip -4 -o address show \\$(ip route | grep -oP 'default.* dev \\K\\w+')\" | awk '{print $4}'",
-        own + "/32");
+        own + "/16");
 
     one.sh(in("vpn") + "nft flush ruleset");
     assertUsesDockersBridge("vpn", 8080);
@@ -367,7 +429,6 @@ class DockerHiddenAddressTest {
     assertThat(one.succeeds(in("vpn") + "curl -sm2 --interface 10.200.0.2 " + OUTSIDE)).isFalse();
     one.sh(path + in("vpn") + "wg-quick down /run/wg1.conf");
     router.kill("wireguard");
-    eventually(() -> one.sh(in("vpn") + "nft list table inet weft-uplink"));
   }
 
   @Test
