@@ -135,7 +135,7 @@ find_places() { # FILE
     [[ -z ${address6[$name]} ]] || rules+=("s/\\b${address6[$name]}\\b/<$name, IPv6>/g")
   done
   printf '%s\n' "${rules[@]}" "s/$pool\\.0\\.1\\b/<a bridge>/g" "s/$pool\\.[0-9]+\\.[0-9]+/<Docker pool>/g" \
-    's/\b10\.(3[2-9]|4[0-7])\.0\.0\b/<a bridge>/g' \
+    "s/\\b$(TIMEOUT=60 next_hop app)\\b/<a bridge>/g" \
     's/\b10\.(3[2-9]|4[0-7])\.[0-9]+\.[0-9]+/<Weft pool>/g' "s/\\b$STACK([-_])/STACK\\1/g" "s/\\b(81[0-9])$INDEX\\b/\\1x/g" >"$1"
 }
 

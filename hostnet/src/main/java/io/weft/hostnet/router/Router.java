@@ -275,7 +275,8 @@ final class Router implements AutoCloseable {
   }
 
   private static Route innerRoute(Client.Mapping mapping) {
-    return new Route(IpPrefix.host(mapping.inner()), null, Leg.device(mapping.vni()))
+    return new Route(
+            IpPrefix.host(RouterRules.routed(mapping.inner())), null, Leg.device(mapping.vni()))
         .in(CLIENTS, Route.PROTOCOL);
   }
 

@@ -1,6 +1,7 @@
 package io.weft.hostnet.router;
 
 import io.weft.linux.conntrack.ConntrackEntry;
+import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
@@ -12,6 +13,7 @@ import io.weft.linux.nftables.TableChange;
 import io.weft.vxlan.desired.DeviceNames;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,8 +31,12 @@ import java.util.stream.IntStream;
 record RouterRules(DockerBridge bridge, List<Leg> legs) {
   static final Table TABLE = Table.inet("weft-router");
   private static final List<Boolean> FAMILIES = List.of(false, true);
-  private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/10");
-  private static final Inet6Address ALL_NODES = (Inet6Address) InetAddress.ofLiteral("ff02::1");
+  private static final IpPrefix LINK_LOCAL = IpPrefix.parse("fe80::/64");
+
+  /** Replaces the link-local prefix for the routing decision. RFC 6666 keeps it from any host. */
+  private static final IpPrefix ROUTABLE = IpPrefix.parse("100::/64");
+
+  private static final IpPrefix ALL_NODES = IpPrefix.parse("ff02::1/128");
   private static final int BEFORE_REASSEMBLY = -450;
   private static final int AFTER_CONNTRACK = -150;
   private static final int DNAT = -100;
@@ -44,6 +50,7 @@ record RouterRules(DockerBridge bridge, List<Leg> legs) {
   void fill(Ruleset table) {
     admit(table);
     translate(table);
+    disguiseLinkLocal(table);
     forward(table);
     table.chain("input", TableChange.INPUT, 0);
     solicitation(table.rule("input")).accept();
@@ -74,10 +81,35 @@ record RouterRules(DockerBridge bridge, List<Leg> legs) {
       table.rule(chain).family(ipv6).setConntrackZone(innerZones(ipv6)).accept();
     }
     table.rule(chain).drop();
-    // Linux forwards nothing from a link-local address, which is all that a network without IPv6
-    // has.
-    table.chain("link-local", TableChange.PREROUTING, AFTER_CONNTRACK);
-    table.rule("link-local").from(LINK_LOCAL).setIpv6Source(outward(true)).end();
+  }
+
+  /**
+   * Linux forwards nothing from or to a link-local address, which is all that a network without
+   * IPv6 has.
+   */
+  private static void disguiseLinkLocal(Ruleset table) {
+    table.chain("from-link-local", TableChange.PREROUTING, AFTER_CONNTRACK);
+    table.rule("from-link-local").from(LINK_LOCAL).setIpv6Source(outward(true)).end();
+    table.chain("to-link-local", TableChange.PREROUTING, DNAT + 1);
+    table
+        .rule("to-link-local")
+        .inByName(Router.UPLINK)
+        .to(LINK_LOCAL)
+        .setIpv6Destination(ROUTABLE)
+        .end();
+    table.chain("routed", TableChange.FORWARD, -1);
+    table.rule("routed").inByName(Router.UPLINK).to(ROUTABLE).setIpv6Destination(LINK_LOCAL).end();
+  }
+
+  /** The destination by which the router finds the way to a container's address. */
+  static InetAddress routed(InetAddress inner) {
+    return inner instanceof Inet6Address && inner.isLinkLocalAddress()
+        ? IpAddress.ofBytes(
+                ByteBuffer.wrap(inner.getAddress())
+                    .put(ROUTABLE.address().getAddress(), 0, Long.BYTES)
+                    .array())
+            .toInetAddress()
+        : inner;
   }
 
   private void translate(Ruleset table) {

@@ -26,6 +26,10 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               shows("interfaces", "eth0; eth1"),
               shows("inspect-gateway", "different")),
           difference(
+              "The default route leads to the subnet's lowest address, even if Docker reports the next one as the network's gateway. Both lead to the host",
+              "No container on any host can have the lowest address",
+              shows("default-route", "different")),
+          difference(
               "A container that is also on a network with a gateway takes its default route from that one",
               "Docker prefers any network that names a gateway",
               shows("default-route-with-macvlan", "different")),

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -644,9 +645,13 @@ public final class RuleWriter {
             NETWORK_HEADER, sourceAt(true), Field.source(true).bytes(), false, L4CSUM_PSEUDOHDR);
   }
 
-  /** Rewrites an IPv6 packet's destination. The rule must match that family first. */
-  public RuleWriter setIpv6Destination(Inet6Address address) {
-    return set(NETWORK_HEADER, destinationAt(true), address.getAddress(), false);
+  /**
+   * Replaces the leading bytes of an IPv6 packet's destination. The rule must match that family
+   * first.
+   */
+  public RuleWriter setIpv6Destination(IpPrefix prefix) {
+    byte[] leading = Arrays.copyOf(prefix.address().getAddress(), prefix.length() / Byte.SIZE);
+    return set(NETWORK_HEADER, destinationAt(true), leading, false);
   }
 
   /** Copies a field of an IPv6 packet into its destination address. */
