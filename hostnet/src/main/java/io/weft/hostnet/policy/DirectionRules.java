@@ -229,13 +229,17 @@ final class DirectionRules {
           rules.rule(chain).family(ipv6).in(NamedSet.of(set, device, peer(ipv6))).jump(ports);
         }
       }
-      for (IpBlock block : rule.blocks()) {
-        boolean ipv6 = block.cidr().isIpv6();
-        RuleWriter match =
-            rules.rule(chain).family(ipv6).within(peer(ipv6), block.cidr(), block.except());
-        (ingress && bridged ? RouterRules.exceptHidden(match, rule, block) : match).jump(ports);
-      }
+      allowBlocks(chain, vni, rule, true);
     }
+    if (bridged
+        && allowed.stream()
+            .anyMatch(
+                rule ->
+                    rule.blocks().stream()
+                        .anyMatch(block -> !IpBlock.admitsHidden(rule.blocks(), block)))) {
+      RouterRules.skipOwnAddresses(rules, chain, direction, layout.subnetsOf(vni));
+    }
+    allowed.forEach(rule -> allowBlocks(chain, vni, rule, false));
     if (bridged && allowed.stream().anyMatch(rule -> !rule.groups().isEmpty())) {
       RouterRules.withRouter(rules.rule(chain), direction).leave();
     }
@@ -252,6 +256,17 @@ final class DirectionRules {
       }
     }
     return chain;
+  }
+
+  /** Writes either the blocks of a rule that allow the Docker router's addresses, or the others. */
+  private void allowBlocks(String chain, int vni, FilterPolicy.Rule rule, boolean withRouter) {
+    String ports = rule.allPorts() ? allow : ports(vni, rule);
+    for (IpBlock block : rule.blocks()) {
+      if (IpBlock.admitsHidden(rule.blocks(), block) == withRouter) {
+        boolean ipv6 = block.cidr().isIpv6();
+        rules.rule(chain).family(ipv6).within(peer(ipv6), block.cidr(), block.except()).jump(ports);
+      }
+    }
   }
 
   private String ports(int vni, FilterPolicy.Rule rule) {

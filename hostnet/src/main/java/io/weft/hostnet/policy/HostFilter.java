@@ -9,6 +9,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.FilterNetwork;
 import io.weft.vxlan.desired.FilterPolicy;
+import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.manager.ApplyFailure;
@@ -196,14 +197,19 @@ public final class HostFilter {
     SetContents contents = sets.update(desired, state.settled());
     KernelSupport kernel = support.get();
     routed.update(state, host, elements);
-    elements.replace("router", RouterRules.addresses(desired));
+
+    boolean guardsPublished =
+        desired.anyPublishedFilter()
+            || (host.link(DeviceNames.DOCKER_BRIDGE).isPresent()
+                && desired.networks().stream()
+                    .flatMap(network -> network.policies().stream())
+                    .anyMatch(policy -> policy.direction() == PolicyDirection.INGRESS));
     elements.replace(
         "published",
-        published.elements(
-            desired,
-            desired.anyPublishedFilter() && kernel.hostSide()
-                ? gateways.ports()
-                : DockerGateways.Ports.NONE));
+        guardsPublished
+            ? published.elements(
+                desired, kernel.hostSide() ? gateways.ports() : DockerGateways.Ports.NONE)
+            : published.none());
     Layout layout =
         new Layout(
             kernel,
@@ -212,7 +218,7 @@ public final class HostFilter {
                 .flatMap(prefix -> contents.names(prefix).stream())
                 .toList(),
             desired.anyEgress(),
-            desired.anyPublishedFilter(),
+            guardsPublished,
             kernel.flowLog() && !desired.networks().isEmpty() && hasUplinks(),
             desired.keepTables());
     if (migration != null && kernel.hostSide()) {

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * @param filledSets the sets that have elements, among those that get rules only then
  * @param uplinks whether endpoints have gateway links or the Docker router, whose flows are sampled
- * @param anyPublishedFilter whether a policy of any network filters published ports
+ * @param anyPublishedFilter whether a policy filters published ports, as any ingress policy does
+ *     beside docker_gwbridge
  * @param keepTables whether the tables are needed even without networks
  */
 record Layout(
@@ -134,6 +135,13 @@ record Layout(
       }
     }
     return zones;
+  }
+
+  List<IpPrefix> subnetsOf(int vni) {
+    return networks.stream()
+        .filter(n -> n.vni() == vni)
+        .flatMap(n -> n.subnets().stream())
+        .toList();
   }
 
   List<IpPrefix> gatewayOf(int vni) {

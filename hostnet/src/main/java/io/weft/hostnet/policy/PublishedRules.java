@@ -19,15 +19,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The rules of {@code filterPublished}. The Docker router's traffic needs none, but a published
- * port can also reach a container in these ways:
+ * The rules for published ports. The Docker router's traffic needs none, but a published port can
+ * also reach a container in these ways:
  *
  * <ul>
  *   <li>Straight through {@code docker_gwbridge}, before the router takes over. The inet table
- *       marks each packet that is not a reply, and the bridge table drops those for a filtered
- *       container's port.
- *   <li>Through Weft's gateway. The bridge's ingress rules apply there, but after source NAT. The
- *       inet table therefore applies them before it too, so that no client passes as the gateway.
+ *       marks each packet that is not a reply, and the bridge table drops those for a container
+ *       that an ingress policy selects.
+ *   <li>Through Weft's gateway. The bridge's ingress rules apply there, but after source NAT. With
+ *       {@code filterPublished}, the inet table therefore applies them before it too, so that no
+ *       client passes as the gateway.
  * </ul>
  *
  * <p>{@link PublishedSets} fills the sets.

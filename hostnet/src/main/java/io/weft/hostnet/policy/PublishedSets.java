@@ -59,15 +59,17 @@ final class PublishedSets {
     return PREFIX + SetNames.selected(vni, policy.group());
   }
 
+  /** The elements while no policy filters published ports. */
+  List<SetElement> none() {
+    owners = Map.of();
+    addresses.clear();
+    seenNanos.clear();
+    inputs = List.of();
+    return List.of();
+  }
+
   /** The elements, given the ports of {@link DockerGateways} as of this plan. */
   List<SetElement> elements(DesiredPolicy desired, DockerGateways.Ports docker) {
-    if (!desired.anyPublishedFilter()) {
-      owners = Map.of();
-      addresses.clear();
-      seenNanos.clear();
-      inputs = List.of();
-      return List.of();
-    }
     Set<String> starting = starting(docker);
     List<Object> next =
         List.of(
@@ -134,7 +136,7 @@ final class PublishedSets {
         List<DesiredPolicy.Endpoint> filtering =
             filters.getOrDefault(DesiredPolicy.containerOf(port), List.of());
         String device = network.known() ? unplanned.remove(port.port().deviceName()) : null;
-        if (filtering.isEmpty()) {
+        if (filtering.isEmpty() && network.selecting(port, PolicyDirection.INGRESS).isEmpty()) {
           Stream.ofNullable(device).forEach(open::add);
           continue;
         }
@@ -145,6 +147,9 @@ final class PublishedSets {
         }
         if (device != null) {
           closed.add(device);
+        }
+        if (filtering.isEmpty()) {
+          continue;
         }
         for (InetAddress ip : addresses.getOrDefault(port.port().endpointId(), Set.of())) {
           ofAddress(ip, filtering, !network.filtersPublished(port), found);

@@ -1,17 +1,14 @@
 package io.weft.hostnet.policy;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
-import io.weft.linux.nftables.SetElement;
-import io.weft.vxlan.desired.DesiredPolicy;
-import io.weft.vxlan.desired.FilterPolicy;
-import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.desired.RouterAddresses;
-import java.net.Inet6Address;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Policy for the traffic between a container and the Docker router. It passes the ordinary rules of
@@ -19,13 +16,12 @@ import java.util.List;
  *
  * <ul>
  *   <li>No selector matches an outside peer, whatever address it claims.
- *   <li>The host and docker-proxy have the router's address, which hides their clients. Only a rule
- *       for everyone, or for exactly that address, admits them.
+ *   <li>The router's addresses stand for the host, and hide docker-proxy's clients. Only a rule for
+ *       everyone, or for exactly such an address, allows them.
  *   <li>A container on several networks has its way out in only one, but the policies of all apply.
  * </ul>
  */
 final class RouterRules {
-  private static final String ADDRESSES = "router";
 
   private RouterRules() {}
 
@@ -57,23 +53,15 @@ final class RouterRules {
   }
 
   /**
-   * Excludes the router's own address from a block of an ingress rule, unless the rule means it.
+   * Ends a policy's chain for the router's own addresses, which are the only ones of the network
+   * that it uses.
    */
-  static RuleWriter exceptHidden(RuleWriter match, FilterPolicy.Rule rule, IpBlock block) {
-    boolean ipv6 = block.cidr().isIpv6();
-    return IpBlock.admitsHidden(rule.blocks(), block)
-        ? match
-        : match.notIn(NamedSet.of(SetNames.family(ADDRESSES, ipv6), Field.source(ipv6)));
-  }
-
-  static List<SetElement> addresses(DesiredPolicy desired) {
-    return RouterAddresses.all(
-            desired.networks().stream().flatMap(network -> network.subnets().stream()).toList())
-        .stream()
-        .map(
-            ip ->
-                SetElement.of(
-                    SetNames.family(ADDRESSES, ip instanceof Inet6Address), ip.getAddress()))
-        .toList();
+  static void skipOwnAddresses(
+      Ruleset rules, String chain, PolicyDirection direction, List<IpPrefix> subnets) {
+    for (IpPrefix own :
+        Stream.concat(subnets.stream(), Stream.of(SourceRules.LINK_LOCAL)).toList()) {
+      RuleWriter rule = withRouter(rules.rule(chain), direction);
+      (direction == PolicyDirection.INGRESS ? rule.from(own) : rule.to(own)).leave();
+    }
   }
 }

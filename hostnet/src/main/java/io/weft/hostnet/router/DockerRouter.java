@@ -13,6 +13,7 @@ import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.manager.ApplyFailure;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * at a time, in the host's network namespace.
  */
 public final class DockerRouter implements AutoCloseable {
+  /** The longest that Docker takes to configure an uplink. */
+  private static final Duration CONFIGURING = Duration.ofSeconds(5);
+
   private final PinnedNamespace pinned;
   private final LinuxKernel host = LinuxKernel.open();
   private final Map<String, Client> clients = new HashMap<>();
@@ -39,13 +45,25 @@ public final class DockerRouter implements AutoCloseable {
   /** Why a container is not behind the router, by its namespace. */
   private final Map<String, String> failures = new TreeMap<>();
 
+  /**
+   * When each container's uplink was first found without its addresses or routes, in nanoseconds.
+   */
+  private final Map<String, Long> unready = new HashMap<>();
+
   private @Nullable Router router;
-  private @Nullable HostRules rules;
+  private volatile @Nullable HostRules rules;
   private @Nullable DockerBridge bridge;
 
   /** The router's namespace is mounted on {@code path}. */
   public DockerRouter(Path path) {
     pinned = new PinnedNamespace(path);
+  }
+
+  /** The namespaces about which it keeps any state. */
+  public Set<String> known() {
+    return Stream.of(clients, failures, unready)
+        .flatMap(each -> each.keySet().stream())
+        .collect(Collectors.toSet());
   }
 
   /** The namespaces of the containers behind the router. */
@@ -113,6 +131,7 @@ public final class DockerRouter implements AutoCloseable {
     Client former = clients.remove(netns);
     Uplink uplink = uplink(inside).orElse(null);
     if (uplink == null) {
+      unready.remove(netns);
       Uplink.removeRoutes(inside, members);
       return;
     }
@@ -121,8 +140,19 @@ public final class DockerRouter implements AutoCloseable {
         translate();
       }
       uplink.restore();
+      return;
     }
-    uplink.client(netns, members).ifPresent(this::admit);
+    // A VPN client may have deleted the default route before the agent came.
+    boolean overdue =
+        System.nanoTime() - unready.computeIfAbsent(netns, _ -> System.nanoTime())
+            > CONFIGURING.toNanos();
+    Optional<Client> client = uplink.client(netns, members, overdue);
+    if (client.isPresent()) {
+      unready.remove(netns);
+      admit(client.get());
+    } else if (overdue) {
+      failures.put(netns, "Docker's interface has no address; restart the container");
+    }
   }
 
   /**
@@ -142,6 +172,7 @@ public final class DockerRouter implements AutoCloseable {
   /** Stops serving a container, and leaves its namespace as it is. */
   public void remove(String netns) {
     failures.remove(netns);
+    unready.remove(netns);
     if (clients.remove(netns) != null) {
       translate();
     }
@@ -174,7 +205,7 @@ public final class DockerRouter implements AutoCloseable {
         .forEach(client -> client.mappings().forEach(mapping -> vnis.add(mapping.vni())));
     legs.keySet().retainAll(vnis);
     legs.values().forEach(current::connect);
-    bridge = DockerBridge.read(host, bridge);
+    bridge = DockerBridge.read(host, null);
     translate();
     current.retain(vnis);
     for (Client client : List.copyOf(clients.values())) {
@@ -184,16 +215,20 @@ public final class DockerRouter implements AutoCloseable {
     }
   }
 
-  /**
-   * Repairs the router's rules on the host, and returns any failures. It is cheap unless a firewall
-   * has changed.
-   */
-  public List<ApplyFailure> guard() {
-    if (router == null) {
-      return List.of();
+  /** Repairs the router's nftables tables on the host. It is cheap unless they have changed. */
+  public void guardTables() {
+    if (router != null) {
+      hostRules().apply(List.copyOf(legs.values()));
     }
-    hostRules().apply(List.copyOf(legs.values()));
-    return hostRules().applyIptables();
+  }
+
+  /**
+   * Repairs its rules in iptables, and returns any failures. That can take seconds, so other
+   * methods may run meanwhile.
+   */
+  public List<ApplyFailure> guardIptables() {
+    HostRules current = rules;
+    return current == null ? List.of() : current.applyIptables();
   }
 
   /** Deletes the router. Its clients have no way out until an agent builds it again. */

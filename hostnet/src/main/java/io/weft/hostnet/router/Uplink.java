@@ -92,11 +92,15 @@ final class Uplink {
     return pairs;
   }
 
-  /** The client that the container should be; empty while Docker is still configuring it. */
-  Optional<Client> client(String netns, List<Member> members) {
+  /**
+   * The client that the container should be; empty while Docker is still configuring it.
+   *
+   * @param configured whether Docker is known to have finished
+   */
+  Optional<Client> client(String netns, List<Member> members, boolean configured) {
     Map<InetAddress, InetAddress> recorded = recorded();
     List<Client.Mapping> mappings = new ArrayList<>();
-    for (InetAddress outer : recorded.isEmpty() ? configured() : recorded.keySet()) {
+    for (InetAddress outer : recorded.isEmpty() ? assigned(configured) : recorded.keySet()) {
       boolean ipv6 = outer instanceof Inet6Address;
       // A container keeps its way out while that network stays, since a change cuts its
       // connections.
@@ -121,7 +125,7 @@ final class Uplink {
    * The addresses that Docker assigned. None until each has its default route, which Docker could
    * not add afterwards.
    */
-  private List<InetAddress> configured() {
+  private List<InetAddress> assigned(boolean configured) {
     Map<Boolean, InetAddress> byFamily = new TreeMap<>();
     Stream.concat(hidden().stream().map(Route::destination), addresses().stream())
         .filter(own -> bridge.gatewayOf(own.address()).isPresent())
@@ -131,7 +135,9 @@ final class Uplink {
             .filter(route -> route.via() != null || route.protocol() == Route.BOOT)
             .map(route -> route.destination().isIpv6())
             .collect(Collectors.toSet());
-    return routed.containsAll(byFamily.keySet()) ? List.copyOf(byFamily.values()) : List.of();
+    return configured || routed.containsAll(byFamily.keySet())
+        ? List.copyOf(byFamily.values())
+        : List.of();
   }
 
   /**

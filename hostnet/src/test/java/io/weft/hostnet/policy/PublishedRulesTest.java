@@ -120,6 +120,12 @@ class PublishedRulesTest {
         empty.preserved());
   }
 
+  private FilterNetwork unfiltered() {
+    FilterNetwork n = network(false);
+    return new FilterNetwork(
+        1, true, List.of(), n.ports(), n.addresses(), n.gateway(), n.preserved());
+  }
+
   private static boolean pings(NetworkNamespace from, String arguments) throws Exception {
     return sh(from, "ping -c1 -W0.5 " + arguments + " >/dev/null && echo yes || true")
         .contains("yes");
@@ -145,9 +151,9 @@ class PublishedRulesTest {
     moveWeftInterface();
     apply();
     assertThat(admits(OFFICE)).as("before the endpoint is planned").isFalse();
-    apply(network(false));
+    apply(unfiltered());
     assertThat(admits(STRANGER)).isTrue();
-    apply(network(true));
+    apply(new DesiredPolicy(1, List.of(network(false)), false));
     assertThat(admits(OFFICE)).as("only the router's path checks addresses").isFalse();
     assertThat(pings(container, STRANGER)).as("replies").isTrue();
     assertThat(pings(host, "10.0.2.2")).as("as docker-proxy connects").isFalse();
@@ -166,7 +172,7 @@ class PublishedRulesTest {
     var identity = new FilterNetwork.Identity(id, MAC, List.of(), List.of("db"), new TreeMap<>());
     FilterNetwork empty = FilterNetwork.empty(2);
     apply(
-        network(false),
+        unfiltered(),
         new FilterNetwork(
             2,
             true,
@@ -183,7 +189,7 @@ class PublishedRulesTest {
             List.of(),
             empty.preserved()));
     assertThat(admits(STRANGER)).isFalse();
-    apply(network(false));
+    apply(unfiltered());
     assertThat(admits(STRANGER)).isTrue();
   }
 
@@ -212,9 +218,7 @@ class PublishedRulesTest {
   void aGatewayAloneOwnsNoTableIfOnlyPolicyMay() throws Exception {
     filter.tables().holder().limitTo(TableHolder.Scope.POLICY);
     FilterNetwork n = network(false);
-    var routed =
-        new FilterNetwork(1, true, List.of(), n.ports(), n.addresses(), n.gateway(), n.preserved());
-    apply(new DesiredPolicy(1, List.of(routed), false));
+    apply(new DesiredPolicy(1, List.of(unfiltered()), false));
     assertThat(sh(host, "nft list tables")).contains("weft-policy").doesNotContain("-owned");
     apply(n);
     assertThat(sh(host, "nft list tables")).contains("bridge weft-policy-owned");

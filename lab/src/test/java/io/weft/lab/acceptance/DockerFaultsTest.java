@@ -175,6 +175,8 @@ class DockerFaultsTest {
   void restartAlwaysContainersReturnIfTheAgentIsKilledWhileTheEngineBoots() {
     serve(two, "stopped", "--network blue --restart unless-stopped");
     serve(two, "plain", "--network blue");
+    two.sh(
+        "docker run -d --name sidecar --network container:db --restart always --stop-signal KILL busybox");
     two.sh("docker stop stopped");
     two.stopDocker();
     two.killAgent();
@@ -184,9 +186,9 @@ class DockerFaultsTest {
 
     two.startAgent();
 
-    awaitOutput(two, "weft events | grep docker-start-retried | grep -cw db", "1");
-    assertThat(two.sh(running)).isEqualTo("db");
-    two.sh("docker rm stopped plain");
+    awaitOutput(two, "weft events | grep docker-start-retried | grep -cwE 'db|sidecar'", "2");
+    assertThat(two.sh(running).lines()).containsExactlyInAnyOrder("db", "sidecar");
+    two.sh("docker rm -f stopped plain sidecar");
   }
 
   @Test

@@ -52,6 +52,7 @@ class DockerFirewallTest {
     host.sh(SERVICE + "install " + System.getProperty("firewalld.suite", "trixie"));
     host.sh(WRAP_NFT);
     hosts.startCluster();
+    host.sh("echo '{\"runtimes\": {\"runsc\": {\"path\": \"runc\"}}}' >/etc/docker/daemon.json");
     host.startDocker();
     hosts.router().sh("busybox httpd -h /etc");
     int subnet = 70;
@@ -129,6 +130,21 @@ class DockerFirewallTest {
       assertThat(getsOut("hidden")).isFalse();
     } finally {
       host.sh("rm -f /run/nft-broken; iptables -F DOCKER-USER; ip rule del lookup 100 || true");
+    }
+  }
+
+  @Test
+  void aRuntimeThatPrefersTheGatewayNeverBypassesADropRule() {
+    host.sh("iptables -I DOCKER-USER -i docker_gwbridge -d " + OUTSIDE + " -j DROP");
+    try {
+      var outcome =
+          host.run(
+              "docker run --rm --runtime runsc --network hidden-net busybox ping -c1 -W1 "
+                  + OUTSIDE);
+      assertThat(outcome.out() + outcome.err())
+          .containsAnyOf("100% packet loss", "would bypass the rule");
+    } finally {
+      host.sh("iptables -F DOCKER-USER");
     }
   }
 

@@ -263,6 +263,44 @@ class DockerRouterTest {
   }
 
   @Test
+  void onlyARuleForExactlyTheGatewayOpensTheHostThere() {
+    String gateway = one.sh("docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' blue");
+    String policy =
+        "echo '{name: out, network: blue, select: {}, egress: [{cidr: %s}, {cidr: 192.0.2.0/24}]}' | weft policy apply -";
+    one.sh(policy.formatted("10.0.0.0/8"));
+    serve(one, "job", "--network blue");
+    awaitOutput(one, fetch("job", OUTSIDE), "h254");
+    assertThat(one.succeeds(in("job") + "curl -sm1 " + gateway)).isFalse();
+    one.sh(policy.formatted(gateway + "/32"));
+    awaitOutput(one, fetch("job", gateway), "h1");
+  }
+
+  @Test
+  void anUplinkThatAppearsWithoutTheAgentIsClosedAndLaterTakenOver() {
+    one.sh(
+        "echo '{name: out, network: blue, select: {}, allow: [{cidr: 192.0.2.2/32}]}' | weft policy apply -");
+    serve(one, "db", "--network blue -p 8080:80");
+    one.sh("docker network connect plain db");
+    awaitOutput(one, "docker exec db ls /sys/class/net | grep -c eth", "2");
+    one.killAgent();
+    try {
+      one.sh("timeout 100 docker network disconnect plain db");
+      assertThat(visible("db")).anyMatch(ip -> ip.startsWith("172.30."));
+      assertThat(hosts.host(2).succeeds("curl -sm1 192.0.2.1:8080")).isFalse();
+      assertThat(router.succeeds("curl -sm1 192.0.2.1:8080")).isFalse();
+      one.sh(in("db") + "ip route delete default"); // as a VPN client does
+    } finally {
+      one.startAgent();
+    }
+    assertSees("db", "blue");
+    one.sh(
+        in("db")
+            + "ip route replace default via $(docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' blue)");
+    awaitOutput(hosts.host(2), "curl -sSm3 192.0.2.1:8080", "db");
+    assertThat(router.succeeds("curl -sm1 192.0.2.1:8080")).isFalse();
+  }
+
+  @Test
   void theRouterLeadsToNoOtherNetwork() {
     serve(one, "left", "--network blue");
     serve(one, "right", "--network dual");

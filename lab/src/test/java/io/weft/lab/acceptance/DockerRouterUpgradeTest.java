@@ -68,6 +68,12 @@ final class DockerRouterUpgradeTest {
       host.sh("docker exec quiet ping -c1 -W10 192.0.2.254");
       eventually(() -> assertThat(host.client().status().warnings()).isEmpty());
 
+      host.sh("weft down");
+      assertThat(host.sh("ip -o link; iptables -S; cat /proc/mounts"))
+          .doesNotContain("wfu0", "weft-router", ".router");
+      host.startAgent();
+      assertBehindTheRouter();
+
       host.reboot();
       host.startAgent();
       host.startDocker();

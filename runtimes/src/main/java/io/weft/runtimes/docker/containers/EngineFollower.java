@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +115,7 @@ public final class EngineFollower implements AutoCloseable {
   public void audit() throws IOException {
     JsonNode all = engine.all();
     synchronized (this) {
-      List.copyOf(stale).forEach(this::refresh);
+      retry();
       compare(all);
     }
   }
@@ -283,6 +284,13 @@ public final class EngineFollower implements AutoCloseable {
         inspecting.remove(id);
         store(id, Engine.JSON.missingNode(), table.byId().get(id));
       }
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, inspections).execute(this::retry);
+    }
+  }
+
+  private synchronized void retry() {
+    if (awaited != null) {
+      List.copyOf(stale).stream().filter(id -> !inspecting.contains(id)).forEach(this::refresh);
     }
   }
 

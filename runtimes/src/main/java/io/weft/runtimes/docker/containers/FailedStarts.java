@@ -5,8 +5,10 @@ import io.weft.node.api.ApiException;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.engine.Engine;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,14 +37,30 @@ public final class FailedStarts {
    */
   public void retry() {
     try {
-      for (JsonNode summary : engine.all()) {
-        if (summary.path("State").asText().equals("exited") && isOnWeft(summary)) {
-          retry(summary.path("Id").asText());
-        }
-      }
+      List<JsonNode> all = engine.all().valueStream().toList();
+      List<JsonNode> owners = all.stream().filter(this::isOnWeft).toList();
+      // A container that shares a namespace fails with its owner, and can start only after it.
+      Stream.concat(
+              owners.stream(),
+              all.stream()
+                  .filter(guest -> owners.stream().anyMatch(owner -> carries(owner, guest))))
+          .filter(summary -> summary.path("State").asText().equals("exited"))
+          .forEach(summary -> retry(summary.path("Id").asText()));
     } catch (IOException | ApiException e) {
       LOG.warn("event=docker-starts-not-retried cause=\"{}\"", e.getMessage());
     }
+  }
+
+  private static boolean carries(JsonNode owner, JsonNode guest) {
+    return Container.carrier(guest.at("/HostConfig/NetworkMode").asText())
+        .filter(
+            carrier ->
+                carrier.equals(owner.path("Id").asText())
+                    || owner
+                        .path("Names")
+                        .valueStream()
+                        .anyMatch(name -> name.asText().equals("/" + carrier)))
+        .isPresent();
   }
 
   private boolean isOnWeft(JsonNode summary) {
@@ -52,19 +70,19 @@ public final class FailedStarts {
         .anyMatch(network -> isWeftNetwork.test(network.path("NetworkID").asText()));
   }
 
-  private void retry(String id) throws IOException {
-    JsonNode container = engine.inspect(id);
-    String error = container.at("/State/Error").asText();
-    if (error.isEmpty()
-        || !POLICIES.contains(container.at("/HostConfig/RestartPolicy/Name").asText())
-        || wasStoppedByUser(id)) {
-      return;
-    }
-    String name = container.path("Name").asText().replaceFirst("^/", "");
+  private void retry(String id) {
+    String name = id;
     try {
-      engine.start(id);
-      control.event("docker-start-retried", name, "it runs; its last start had failed: " + error);
-    } catch (ApiException e) {
+      JsonNode container = engine.inspect(id);
+      name = container.path("Name").asText().replaceFirst("^/", "");
+      String error = container.at("/State/Error").asText();
+      if (!error.isEmpty()
+          && POLICIES.contains(container.at("/HostConfig/RestartPolicy/Name").asText())
+          && !wasStoppedByUser(id)) {
+        engine.start(id);
+        control.event("docker-start-retried", name, "it runs; its last start had failed: " + error);
+      }
+    } catch (IOException | ApiException e) {
       control.event("docker-start-retried", name, "it failed again: " + e.getMessage());
     }
   }

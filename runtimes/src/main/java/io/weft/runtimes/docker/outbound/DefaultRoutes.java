@@ -77,10 +77,16 @@ public final class DefaultRoutes implements AutoCloseable {
     // Only Docker can list a container's published ports, so such a container stays with it.
     if (needsGateway
         || (request.at(BINDINGS).isEmpty()
-            && (outranked.isPresent()
-                || prefersGateway
-                || naming(network).filter(match -> !match.outranked()).isPresent()))) {
+            && (outranked.isPresent() || prefersGateway || naming(network).weft().isPresent()))) {
       try {
+        naming(network)
+            .docker()
+            .ifPresent(
+                rule -> {
+                  throw refused(
+                      "Weft's gateway would bypass the rule '%s'; add the same rule for wfb+"
+                          .formatted(rule));
+                });
         check(network);
         return route(owner, network, routesIpv6(request));
       } catch (ApiException e) {
@@ -214,20 +220,33 @@ public final class DefaultRoutes implements AutoCloseable {
           .flatMap(
               network ->
                   Stream.concat(
-                      naming(network)
-                          .map(match -> missed(network, match.rule(), endpoint.usesDockerGateway()))
-                          .stream(),
+                      missed(network, endpoint.usesDockerGateway()),
                       rules.unreadable().map(DefaultRoutes::unreadable).stream()))
           .forEach(problem -> problems.putIfAbsent(problem.code(), problem));
     }
     found = List.copyOf(problems.values());
   }
 
-  private Optional<OperatorRules.Match> naming(Network network) {
+  private OperatorRules.Match naming(Network network) {
     return rules.naming(network, bridge.nat().ipv4());
   }
 
-  private static Problem missed(Network network, String rule, boolean onGateway) {
+  private Stream<Problem> missed(Network network, boolean onGateway) {
+    OperatorRules.Match match = naming(network);
+    return Stream.concat(
+        match.weft().stream().map(rule -> missedByRouter(network, rule, onGateway)),
+        match.docker().stream()
+            .filter(_ -> onGateway)
+            .map(
+                rule ->
+                    Problem.warn(
+                        "docker-firewall-bypassed",
+                        "the rule '%s' does not cover the containers on '%s' that use Weft's gateway"
+                            .formatted(rule, network.name()),
+                        "add the same rule for wfb+, or restart the containers")));
+  }
+
+  private static Problem missedByRouter(Network network, String rule, boolean onGateway) {
     String remedy =
         "add the same rule for docker_gwbridge (to filter forwarding, in DOCKER-USER; in firewalld, for the zone 'docker'), or run 'weft network update %s --docker-interfaces one'; then restart the containers"
             .formatted(network.name());

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class OperatorRules implements AutoCloseable {
-  /** Docker's address pools, which stand for the bridge's subnets until it exists. */
-  private static final List<IpPrefix> POOLS =
-      List.of(IpPrefix.parse("172.16.0.0/12"), IpPrefix.parse("fd00::/8"));
 
   private static final Pattern DROP = Pattern.compile("(?i)\\b(drop|reject)\\b");
 
@@ -45,11 +42,12 @@ final class OperatorRules implements AutoCloseable {
       Pattern.compile(".*(jump|goto|-[jg]) (?!\\S*(weft|REJECT|LOG|RETURN|ACCEPT))\\S+");
 
   /**
-   * A rule that names a network.
+   * The rules that cover only one of a network's two ways out.
    *
-   * @param outranked whether a rule for docker_gwbridge alone drops traffic, and this one does not
+   * @param weft the gravest one that the router would bypass
+   * @param docker a drop rule that Weft's gateway would bypass, unless {@code weft} drops too
    */
-  record Match(String rule, boolean outranked) {}
+  record Match(Optional<String> weft, Optional<String> docker) {}
 
   /**
    * A rule, which is {@code late} if it follows those with which Docker accepts its bridges'
@@ -59,12 +57,11 @@ final class OperatorRules implements AutoCloseable {
 
   private @Nullable FirewallWatch watch;
   private List<Rule> rules = List.of();
-  private List<IpPrefix> bridge = POOLS;
+  private List<IpPrefix> bridge = RuleText.POOLS;
   private List<String> unreadable = List.of();
-  private final Map<List<Object>, Optional<Match>> matches = new HashMap<>();
+  private final Map<List<Object>, Match> matches = new HashMap<>();
 
-  /** The gravest rule that names the network and has no twin for docker_gwbridge. */
-  synchronized Optional<Match> naming(Network network, boolean engineMasquerades) {
+  synchronized Match naming(Network network, boolean engineMasquerades) {
     // A repair of the firewall's programs sends no notification.
     if (watch == null || watch.takeChanged() || !unreadable.isEmpty()) {
       read();
@@ -79,7 +76,7 @@ final class OperatorRules implements AutoCloseable {
     return unreadable.stream().findFirst();
   }
 
-  private Optional<Match> match(Network network, boolean engineMasquerades) {
+  private Match match(Network network, boolean engineMasquerades) {
     Map<Rule, RuleText> parsed = new LinkedHashMap<>();
     rules.stream()
         .filter(rule -> !engineMasquerades || !rule.text.matches("(?i).*\\bmasquerade"))
@@ -110,9 +107,13 @@ final class OperatorRules implements AutoCloseable {
             dockersDrops.add(rule);
           }
         });
-    return named.stream()
-        .min(Comparator.comparing(rule -> !drops(rule)))
-        .map(rule -> new Match(rule.description, !drops(rule) && !dockersDrops.isEmpty()));
+    Optional<Rule> gravest = named.stream().min(Comparator.comparing(rule -> !drops(rule)));
+    return new Match(
+        gravest.map(Rule::description),
+        dockersDrops.stream()
+            .findFirst()
+            .filter(_ -> gravest.filter(OperatorRules::drops).isEmpty())
+            .map(Rule::description));
   }
 
   private static boolean drops(Rule rule) {
@@ -151,7 +152,7 @@ final class OperatorRules implements AutoCloseable {
               .filter(address -> address.device().equals(DeviceNames.DOCKER_BRIDGE))
               .map(address -> IpPrefix.around(address.prefix().ip(), address.prefix().length()))
               .toList();
-      bridge = own.isEmpty() ? POOLS : own;
+      bridge = own.isEmpty() ? RuleText.POOLS : own;
     }
     rules = found;
     matches.clear();

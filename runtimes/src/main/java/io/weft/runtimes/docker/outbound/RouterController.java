@@ -23,6 +23,7 @@ import io.weft.vxlan.desired.RouterAddresses;
 import io.weft.vxlan.kernel.DefaultRouteWatch;
 import io.weft.vxlan.kernel.KernelException;
 import io.weft.vxlan.kernel.RouteTables;
+import io.weft.vxlan.manager.ApplyFailure;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -39,7 +40,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,10 @@ public final class RouterController implements AutoCloseable {
   private Map<String, Set<String>> attached = Map.of();
 
   private boolean adopted;
-  private boolean revealed;
+
+  /** Whether uplinks may have addresses. The previous agent may have left them. */
+  private boolean revealed = true;
+
   private boolean stopped;
   private String failure = "";
   private volatile List<Problem> problems = List.of();
@@ -198,18 +201,27 @@ public final class RouterController implements AutoCloseable {
         () -> {
           aliases.clear();
           Map<String, List<Member>> all = members(_ -> true);
-          Stream.concat(router.served().stream(), router.failures().keySet().stream())
+          router.known().stream()
               .filter(netns -> !all.containsKey(netns) || !SandboxPaths.isNamespace(netns))
               .forEach(router::remove);
-          update(router.failures().keySet());
+          Set<String> served = router.served();
+          update(
+              all.keySet().stream()
+                  .filter(netns -> !served.contains(netns) || router.failures().containsKey(netns))
+                  .toList());
           router.audit(
               all.values().stream().flatMap(List::stream).map(Member::leg).distinct().toList());
         });
   }
 
   /** Repairs the router's rules in the host's firewall. */
-  public synchronized void guard() {
-    attempt(() -> router.guard().stream().findFirst().ifPresent(found -> failure = found.text()));
+  public void guard() {
+    // The driver's calls must not wait for iptables.
+    List<ApplyFailure> failures = router.guardIptables();
+    synchronized (this) {
+      failures.stream().findFirst().ifPresent(found -> failure = found.text());
+      attempt(router::guardTables);
+    }
   }
 
   private synchronized boolean update(String netns) {

@@ -19,6 +19,10 @@ import java.util.regex.Pattern;
  * @param docker the same for docker_gwbridge
  */
 record RuleText(List<String> rest, Set<String> weft, Set<String> docker) {
+  /** Docker's address pools, which stand for the bridge's subnets until it exists. */
+  static final List<IpPrefix> POOLS =
+      List.of(IpPrefix.parse("172.16.0.0/12"), IpPrefix.parse("fd00::/8"));
+
   private static final String NOT = "!";
   private static final Pattern FROM = Pattern.compile("-[si]|iif(name)?|saddr|from");
   private static final Pattern TO = Pattern.compile("-[do]|oif(name)?|daddr");
@@ -43,7 +47,7 @@ record RuleText(List<String> rest, Set<String> weft, Set<String> docker) {
             word.startsWith("-") || word.equals("to")
                 ? ""
                 : direction; // the address of a NAT statement is no condition
-        if (!direction.isEmpty() && namesDocker(word, bridge)) {
+        if (!direction.isEmpty() && namesDocker(word, bridge, direction.equals("from"))) {
           text.docker.add(negation + direction);
         } else if (!direction.isEmpty() && namesWeft(word, network, direction.equals("from"))) {
           text.weft.add(negation + direction);
@@ -56,9 +60,15 @@ record RuleText(List<String> rest, Set<String> weft, Set<String> docker) {
     return text;
   }
 
-  private static boolean namesDocker(String word, List<IpPrefix> bridge) {
+  /** As a destination, a wider range or one of Docker's pools usually stands for a LAN. */
+  private static boolean namesDocker(String word, List<IpPrefix> bridge, boolean source) {
     return word.matches("docker(_gwbridge|[+*])")
-        || prefix(word).stream().anyMatch(named -> bridge.stream().anyMatch(named::contains));
+        || prefix(word).stream()
+            .anyMatch(
+                named ->
+                    source
+                        ? bridge.stream().anyMatch(named::contains)
+                        : bridge.contains(named) && !POOLS.contains(named));
   }
 
   /** A wider range counts only as a source. As a destination, it usually stands for a LAN. */

@@ -11,7 +11,6 @@ import io.weft.testing.Prerequisite;
 import io.weft.testing.Programs;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -103,12 +102,12 @@ class OperatorRulesTest {
         });
   }
 
-  private Optional<OperatorRules.Match> match(String script, boolean engineMasquerades) {
+  private OperatorRules.Match match(String script, boolean engineMasquerades) {
     sh(script);
     return host.call(
         () -> {
           try (OperatorRules rules = new OperatorRules()) {
-            Optional<OperatorRules.Match> match = rules.naming(NETWORK, engineMasquerades);
+            OperatorRules.Match match = rules.naming(NETWORK, engineMasquerades);
             assertThat(rules.unreadable()).isEmpty();
             return match;
           }
@@ -118,18 +117,17 @@ class OperatorRulesTest {
   @Test
   void withIptablesOffTheOperatorsMasqueradeDecides() {
     String masquerade = "iptables -t nat -F; iptables -t nat -A POSTROUTING -j MASQUERADE -s ";
-    assertThat(match(masquerade + "172.16.0.0/12", false)).isEmpty();
-    assertThat(match(masquerade + "10.32.0.0/16", false)).isPresent();
+    assertThat(match(masquerade + "172.16.0.0/12", false).weft()).isEmpty();
+    assertThat(match(masquerade + "10.32.0.0/16", false).weft()).isPresent();
   }
 
   @Test
   void aDropForDockersBridgeOutranksAnyOtherKindOfRule() {
-    assertThat(match("ip rule add from 10.32.0.0/16 lookup 100", true).orElseThrow().outranked())
+    assertThat(match("ip rule add from 10.32.0.0/16 lookup 100", true).docker().isPresent())
         .isFalse();
-    assertThat(
-            match("user -i docker_gwbridge -d 192.0.2.9 -j DROP", true).orElseThrow().outranked())
+    assertThat(match("user -i docker_gwbridge -d 192.0.2.9 -j DROP", true).docker().isPresent())
         .isTrue();
-    assertThat(match("user -i wfb+ -p udp -j DROP", true).orElseThrow().outranked()).isFalse();
+    assertThat(match("user -i wfb+ -p udp -j DROP", true).docker().isPresent()).isFalse();
   }
 
   @ParameterizedTest
@@ -138,6 +136,8 @@ class OperatorRulesTest {
         "user -i wfb+ -d 192.0.2.9 -j DROP",
         "user -s 10.32.1.0/24 -j DROP",
         "user -i wfb7 -j LOG",
+        "user -i wfb+ -d 172.16.0.0/12 -j DROP",
+        "own forward 'iifname \"wfb*\" ip daddr { 10.0.0.0/8, 172.16.0.0/12 } drop'",
         "iptables -I FORWARD -i wfb+ ! -o wfb+ -j DROP",
         "user -i wfb+ -p tcp -j RETURN; user -d 192.0.2.9 -j DROP",
         "iptables -A FORWARD -i wfb+ -j DROP; iptables -A FORWARD -i docker_gwbridge -j DROP",
@@ -157,7 +157,7 @@ class OperatorRulesTest {
         "ip rule add iif wfb7 blackhole"
       })
   void theBridgeBypassesARuleForTheNetworkAlone(String rules) {
-    assertThat(match(rules, true)).isPresent();
+    assertThat(match(rules, true).weft()).isPresent();
   }
 
   @ParameterizedTest
@@ -180,7 +180,7 @@ class OperatorRulesTest {
         "for t in docker-bridges kube-proxy netavark weft-policy; do nft \"table ip $t { chain c { type filter hook forward priority 0; iifname docker_gwbridge drop; ip saddr 10.32.0.0/16 tcp dport 1 drop; }; }\"; done"
       })
   void twinsAndRulesForOtherTrafficAreNotBypassed(String script) {
-    assertThat(match(script, true)).isEmpty();
+    assertThat(match(script, true).weft()).isEmpty();
   }
 
   @ParameterizedTest

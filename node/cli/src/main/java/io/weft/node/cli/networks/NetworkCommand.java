@@ -158,7 +158,7 @@ public final class NetworkCommand extends CommandGroup {
   @Command(
       name = "update",
       description = "Change a network; omitted settings stay as they are.",
-      footer = {"", "Example:", "  weft network update blue --docker-interfaces auto"})
+      footer = {"", "Example:", "  weft network update blue --docker-interfaces one"})
   static final class Update extends AgentCall<NetworkView> {
     @Parameters(paramLabel = "NAME", description = "Network name.")
     private String name = "";
