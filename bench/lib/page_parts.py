@@ -65,7 +65,10 @@ def containers(output: str) -> Section:
     outbound = row("One outbound TCP stream (Mbit/s)", "outbound TCP.*", "A bridge", "Higher")
     head = ["", "Weft", "Compared with", "Its figure", "Ratio", "Better is"]
     (docker,) = find(r"^Docker ([\d.]+)", output)
-    return Section([table(head, client, server, dns, outside, outbound), f"The engines are Docker {docker}."],
+    cpu = find(rf"^agent CPU per run.*: on Weft {SPREAD}, on a bridge {SPREAD}", output)
+    notes = (f"The engines are Docker {docker}. One run and removal of a container costs the agent {cpu[0]} ms of CPU time,\n"
+             f"or {cpu[3]} ms if the container is on a bridge.")
+    return Section([table(head, client, server, dns, outside, outbound), notes],
                    {"docker-run": client[4], "dns": dns[4]})
 
 
@@ -171,7 +174,8 @@ def heal(output: str) -> Section:
 
 
 PARTS = {
-    "containers": Part(containers, "bench/workloads/containers --only start --only outbound --only outside --only dns",
+    "containers": Part(containers, "bench/workloads/containers --only start --only cpu --only outbound --only outside "
+                                   "--only dns",
                        smoke="--rounds 1"),
     "tunnels": Part(tunnels, 'bench/tunnels/tunnel --driver user --debian sid --chart "$RESULTS/tunnels.svg"',
                     smoke="--runs 1 --seconds 1", chart="tunnels.svg"),

@@ -50,7 +50,9 @@ record RouterRules(DockerBridge bridge, List<Leg> legs) {
   void fill(Ruleset table) {
     admit(table);
     translate(table);
-    disguiseLinkLocal(table);
+    if (bridge.gateway(true).isPresent()) {
+      disguiseLinkLocal(table);
+    }
     forward(table);
     table.chain("input", TableChange.INPUT, 0);
     solicitation(table.rule("input")).accept();
