@@ -134,8 +134,10 @@ find_places() { # FILE
     [[ -z ${address[$name]} ]] || rules+=("s/\\b${address[$name]//./\\.}\\b/<$name>/g")
     [[ -z ${address6[$name]} ]] || rules+=("s/\\b${address6[$name]}\\b/<$name, IPv6>/g")
   done
+  for name in app dual flushed; do
+    rules+=("s/\\b$(TIMEOUT=60 next_hop "$name")\\b/<a bridge>/g")
+  done
   printf '%s\n' "${rules[@]}" "s/$pool\\.0\\.1\\b/<a bridge>/g" "s/$pool\\.[0-9]+\\.[0-9]+/<Docker pool>/g" \
-    "s/\\b$(TIMEOUT=60 next_hop app)\\b/<a bridge>/g" \
     's/\b10\.(3[2-9]|4[0-7])\.[0-9]+\.[0-9]+/<Weft pool>/g' "s/\\b$STACK([-_])/STACK\\1/g" "s/\\b(81[0-9])$INDEX\\b/\\1x/g" >"$1"
 }
 

@@ -214,7 +214,6 @@ class DockerFirewallTest {
   }
 
   @Test
-  @Tag("slow")
   void firewalld() {
     host.stopDocker();
     host.sh(SERVICE + "start firewalld");

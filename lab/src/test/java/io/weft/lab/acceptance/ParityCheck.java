@@ -79,9 +79,10 @@ final class ParityCheck {
         !named, "shows '%s', but the list says that it agreed with a bridge".formatted(value));
   }
 
-  /** Where a set-up changes a probe, Weft must follow it, so no entry applies. */
+  /** Where a set-up changes a probe, Weft must follow it, unless an entry names that set-up. */
   private @Nullable Evidence entry(ParityProbe probe) {
-    return setUp.onBridge().containsKey(probe.name()) ? null : listed.get(probe.name());
+    return listed.get(
+        probe.name() + (setUp.onBridge().containsKey(probe.name()) ? "@" + setUp : ""));
   }
 
   private static Optional<String> unless(boolean holds, String fault) {

@@ -68,7 +68,10 @@ final class ParityCheckTest {
       assertThat(setUp.onBridge().keySet()).isSubsetOf(probes);
     }
     for (ParityDifference difference : ParityDifference.ALL) {
-      assertThat(difference.evidence()).extracting(Evidence::probe).isNotEmpty().isSubsetOf(probes);
+      assertThat(difference.evidence())
+          .extracting(evidence -> evidence.probe().replaceFirst("@.*", ""))
+          .isNotEmpty()
+          .isSubsetOf(probes);
     }
   }
 

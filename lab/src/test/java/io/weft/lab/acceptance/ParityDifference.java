@@ -14,6 +14,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
   /**
    * What a probe shows on Weft.
    *
+   * @param probe its name, followed by {@code @SETUP} if only that set-up shows it
    * @param lostSince the releases in which the probe still agreed with a bridge
    */
   record Evidence(String probe, String value, Set<String> lostSince) {}
@@ -37,6 +38,11 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               "A server on the host sees an address of `docker_gwbridge`, not the container's Weft address",
               "The host's allow lists for Docker's address pool must keep matching",
               shows("host-sees", "h1 saw <Docker pool>")),
+          difference(
+              "With `\"userland-proxy\": false`, a neighbour that calls a published port appears as the gateway, as it does with the proxy",
+              "The reply must return through the host",
+              shows("hairpin@no-userland-proxy", "web saw <a bridge>"),
+              shows("hairpin-by-host-gateway@no-userland-proxy", "web saw <a bridge>")),
           difference(
               "The host reaches a container's Weft address only after [`weft expose`](host-access.md)",
               "Access is opt-in, because it covers the network's containers on every host",

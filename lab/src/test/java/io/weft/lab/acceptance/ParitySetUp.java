@@ -97,21 +97,34 @@ record ParitySetUp(String name, String boot, String rules, Map<String, String> o
                 fi
               done
               """,
-              Map.of(
-                  "published", "web saw <a bridge>",
-                  "published-bound-server", "web saw <a bridge>",
-                  "published-dual-stack", "dual saw <a bridge>",
-                  "published-dynamic", "web saw <a bridge>",
-                  "published-to-host", "web saw <a bridge>",
-                  "published-udp", "saw <a bridge>",
-                  "published-guarded", NO_RESPONSE,
-                  "after-restart", "fresh saw <a bridge>; outside saw 192.0.2.1",
-                  "after-reconnect", "fresh saw <a bridge>; outside saw 192.0.2.1")),
+              Map.ofEntries(
+                  Map.entry("published", "web saw <a bridge>"),
+                  Map.entry("published-bound-server", "web saw <a bridge>"),
+                  Map.entry("published-dual-stack", "dual saw <a bridge>"),
+                  Map.entry("published-dynamic", "web saw <a bridge>"),
+                  Map.entry("published-to-host", "web saw <a bridge>"),
+                  Map.entry("published-udp", "saw <a bridge>"),
+                  Map.entry("published-guarded", NO_RESPONSE),
+                  Map.entry("after-restart", "fresh saw <a bridge>; outside saw 192.0.2.1"),
+                  Map.entry("after-reconnect", "fresh saw <a bridge>; outside saw 192.0.2.1"),
+                  Map.entry("after-flush", "flushed saw <a bridge>; outside saw 192.0.2.1"),
+                  Map.entry("own-firewall-inbound", "web saw <a bridge>"),
+                  Map.entry("own-nat", "web saw <a bridge>"))),
           new ParitySetUp(
               "no-userland-proxy",
               "echo '{\"userland-proxy\": false}' >/etc/docker/daemon.json",
               "",
-              Map.of("published-ipv6", NO_RESPONSE)),
+              Map.of(
+                  "published-ipv6",
+                  NO_RESPONSE,
+                  "published-to-host",
+                  "web saw <a bridge>",
+                  "hairpin",
+                  "web saw <app>",
+                  "hairpin-by-host-gateway",
+                  "web saw <app>",
+                  "hairpin-from-other-bridge",
+                  "no response|web saw <a bridge>")),
           new ParitySetUp(
               "userns-remap",
               """

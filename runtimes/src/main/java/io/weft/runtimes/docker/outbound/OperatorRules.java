@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperatorRules implements AutoCloseable {
 
-  private static final Pattern DROP = Pattern.compile("(?i)\\b(drop|reject)\\b");
+  /** An operator's firewalld policy counts as a drop, whatever it contains. */
+  private static final Pattern DROP =
+      Pattern.compile("(?i)\\b(drop|reject)\\b|filter_\\w+_policy_(?!docker-|allow-host)");
 
   /**
    * firewalld's dispatch rules name every zone's devices, also Weft's. Only a jump to the
@@ -80,6 +82,7 @@ final class OperatorRules implements AutoCloseable {
     Map<Rule, RuleText> parsed = new LinkedHashMap<>();
     rules.stream()
         .filter(rule -> !engineMasquerades || !rule.text.matches("(?i).*\\bmasquerade"))
+        .filter(rule -> network.subnet6() != null || !rule.chain.matches("(\\S+ )?ip6.*"))
         .filter(rule -> !rule.late || !rule.text.endsWith("ACCEPT"))
         .forEach(rule -> parsed.put(rule, RuleText.parse(rule.chain, rule.text, network, bridge)));
     Set<List<Object>> forWeft = new HashSet<>();
@@ -165,7 +168,10 @@ final class OperatorRules implements AutoCloseable {
     for (DumpedTable.Chain chain : table.chains()) {
       boolean dispatch = DISPATCH.matcher(chain.name()).matches();
       // nft lists the chains of iptables a second time, without their extensions.
-      if (Generated.isChain(chain.name()) || (table.savedByIptables() && chain.hook().isEmpty())) {
+      // The zone 'docker' accepts whatever the zone 'weft' does.
+      if (Generated.isChain(chain.name())
+          || chain.name().endsWith("_weft_allow")
+          || (table.savedByIptables() && chain.hook().isEmpty())) {
         continue;
       }
       for (DumpedTable.Line line : chain.rules()) {
