@@ -388,13 +388,10 @@ final class PolicySuggester {
     }
     PublishedClients clients = new PublishedClients(subject.published(), existing);
     List<Policy.Rule> rules = clients.rules(notes::add);
+    clients.hidden().forEach(unwritable::add);
     if (rules.isEmpty()) {
-      notes.add(
-          "the published ports of %s get no rule, because docker-proxy hid every client's address"
-              .formatted(subject.published().getFirst().to().name()));
       return;
     }
-    clients.hidden().forEach(unwritable::add);
     startShortPolicy(subject, "-published");
     rules.forEach(rule -> packer.add(PolicyDirection.INGRESS, rule));
     packer.filterPublished();

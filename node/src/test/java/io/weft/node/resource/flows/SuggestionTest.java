@@ -102,7 +102,7 @@ class SuggestionTest {
   void aPublishedPortKeepsItsFewClientsAndAPublicOneKeepsEveryone() {
     Party db = endpoint(Map.of("app", "db"));
     Connection office = published(outside(1), db, 5432, Arrival.PUBLISHED);
-    Connection proxied = published(outside(1), db, 5432, Arrival.PROXIED);
+    Connection proxied = published(outside(250), db, 5432, Arrival.PROXIED);
     history.add(office, true, false, NOW);
     history.add(proxied, true, false, NOW);
     for (int client = 1; client <= 200; client++) {

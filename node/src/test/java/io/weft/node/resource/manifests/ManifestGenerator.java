@@ -36,7 +36,7 @@ final class ManifestGenerator {
       network.kind internal|pool
       network.compose-key default|010
       network.label-services on
-      network.docker-interfaces one|hidden
+      network.docker-interfaces one
       network.ingress-bandwidth 10mbit|1.5G|10Mi
       network.egress-bandwidth 1000|2gbit
       service.name s@|t@
