@@ -164,7 +164,7 @@ public final class ContainerPorts {
         0,
         "the published ports of %s are filtered by %s, and no ingress rule matches"
             .formatted(container.name(), PolicyEvaluator.describe(names)),
-        hidden && !otherPort
+        hidden
             ? "the client is the host or behind docker-proxy; to admit all such clients, allow the cidr "
                 + IpPrefix.host(client.toInetAddress())
             : cause);
