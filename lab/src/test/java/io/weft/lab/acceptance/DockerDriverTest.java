@@ -315,6 +315,7 @@ class DockerDriverTest {
     metadata: {name: jail, namespace: jail}
     spec:
       podSelector: {matchLabels: {role: inmate}}
+      policyTypes: [Egress]
       egress: [{to: [{ipBlock: {cidr: 192.0.2.0/24, except: [192.0.2.254/32]}}]}]
     EOF
     """);

@@ -180,7 +180,7 @@ class DomainEgressTest {
    * closed.
    */
   private static void forgeAnswer(Host host) throws Exception {
-    String inside = "nsenter -n -t $(docker inspect -f {{.State.Pid}} two) ";
+    String inside = "nsenter -n -t $(docker inspect -f {{.State.Pid}} hidden) ";
     host.sh(inside + "ip address add " + Internet.RESOLVER + "/32 dev lo");
     host.spawn(
         "forger",
@@ -192,7 +192,7 @@ class DomainEgressTest {
         "the forged answer is recorded",
         () ->
             host.succeeds(
-                "docker exec two nslookup -type=a forged.example.com && nft list set bridge weft-policy grant-dormant.v4 | grep -w 198.51.100.3"));
+                "docker exec hidden nslookup -type=a forged.example.com && nft list set bridge weft-policy grant-dormant.v4 | grep -w 198.51.100.3"));
     host.sh(inside + "ip address del " + Internet.RESOLVER + "/32 dev lo");
   }
 
