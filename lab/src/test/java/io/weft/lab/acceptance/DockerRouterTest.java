@@ -356,6 +356,24 @@ class DockerRouterTest {
   }
 
   @Test
+  void aNodeThatMovesDockersResolverAsKindDoesKeepsWeftsNames() {
+    serve(hosts.host(2), "remote", "--network blue");
+    serve(one, "node", "--network blue --cap-add NET_ADMIN");
+    assertSees("node", "blue");
+    awaitOutput(one, fetch("node", "remote"), "remote");
+    one.sh(
+        """
+        gateway=$(%1$s ip route show default | cut -d' ' -f3)
+        %1$s iptables-save -t nat | sed "s/-d 127.0.0.11/-d $gateway/; s/source :53/source $gateway:53/" >/run/moved
+        grep -q "source $gateway:53" /run/moved; %1$s iptables-restore /run/moved
+        docker exec node sh -c "echo nameserver $gateway >/etc/resolv.conf"
+        """
+            .formatted(in("node")));
+    awaitOutput(one, fetch("node", "remote"), "remote");
+    hosts.host(2).sh("docker rm -f remote");
+  }
+
+  @Test
   void libtorrentAnnouncesToATracker() {
     Prerequisite.TOOLS.require(
         one.succeeds("/usr/bin/python3 -c 'import libtorrent'"), "install python3-libtorrent");
