@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +47,40 @@ final class CliConventionsTest {
     assertThat(weft(2, "help network craete")).contains("did you mean 'create'?");
     assertThat(weft(2, "xyzzy")).contains("unknown command").doesNotContain("did you mean");
     assertThat(weft(1, "service inspect webb")).contains("did you mean 'web'?");
+  }
+
+  @Test
+  void aMistypedFlagIsReportedBeforeTheErrorsThatItCauses() {
+    Map.of(
+            "service create web --netwrok blue", "did you mean '--network'?",
+            "policy suggest --egres", "did you mean '--egress'?",
+            "network --sockt x ls", "did you mean '--socket'?",
+            "status -output json", "did you mean '--output'?",
+            "status --json", "did you mean '-o json'?",
+            "attach --network blue", "give NETWORK without a flag")
+        .forEach((line, hint) -> assertThat(weft(2, line)).hasLineCount(1).contains(hint));
+  }
+
+  @Test
+  void helpFindsEveryPageByItsBareName() throws IOException {
+    String before = System.setProperty("weft.home", "..");
+    Path docs = Path.of("../docs");
+    try (Stream<Path> files = Files.walk(docs)) {
+      for (Path file : files.filter(f -> f.toString().endsWith(".md")).toList()) {
+        String page = docs.relativize(file).toString().replace(".md", "");
+        assertThat(weft(0, "help " + page.replaceAll(".*/", "")))
+            .as(page)
+            .containsAnyOf(Files.readString(file), "  weft help " + page + "\n");
+      }
+      assertThat(weft(0, "help compose"))
+          .startsWith(weft(0, "help guides/compose"))
+          .endsWith("  weft help reference/compose\n");
+      assertThat(weft(0, "help dns")).startsWith("Usage:").contains("weft help guides/dns");
+      assertThat(weft(2, "help compsoe")).hasLineCount(1).contains("did you mean 'compose'?");
+      assertThat(weft(1, "help guides/backup")).contains("did you mean 'backup'?");
+    } finally {
+      System.getProperties().compute("weft.home", (_, _) -> before);
+    }
   }
 
   @Test

@@ -186,7 +186,8 @@ public final class CoreClient {
             () ->
                 new ApiException(
                     ErrorKind.NOT_FOUND_OR_FALSE,
-                    "no network '%s'; see 'weft network ls'".formatted(name)));
+                    Network.notFound(
+                        name, registry(RegistryView::networks).stream().map(Network::name))));
   }
 
   /** As {@link #ask}, but waits, and throws a refusal as an {@link ApiException}. */

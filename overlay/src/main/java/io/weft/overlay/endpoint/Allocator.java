@@ -199,7 +199,8 @@ final class Allocator {
     if (network == null) {
       return new Refusal(
           Refusal.Kind.NOT_FOUND,
-          "no network '%s'; list networks with 'weft networks'".formatted(request.network()));
+          Network.notFound(
+              request.network(), host.registry().networks().stream().map(Network::name)));
     }
     Refusal outside = ScopeCheck.allocation(host, request, network);
     if (outside != null) {

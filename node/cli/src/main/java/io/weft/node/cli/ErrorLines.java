@@ -21,11 +21,7 @@ final class ErrorLines {
   static int usage(ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
     PrintWriter err = command.getErr();
-    String message =
-        oneLine(
-            e instanceof CommandLine.UnmatchedArgumentException unmatched
-                ? Suggestions.explain(unmatched)
-                : e.getMessage());
+    String message = oneLine(Suggestions.explain(e, args));
     err.println(
         "weft: " + message + " (see '" + command.getCommandSpec().qualifiedName(" ") + " --help')");
     debug(e, err);

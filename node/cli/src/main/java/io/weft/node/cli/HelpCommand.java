@@ -2,11 +2,13 @@ package io.weft.node.cli;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.cli.common.ExitCodes;
 import io.weft.overlay.input.InputText;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "help",
     description = "Show the help of a command, or a page of the manual.",
-    footer = {"", "Example:", "  weft help network create", "  weft help guides/docker"})
-final class HelpCommand implements Runnable {
+    footer = {"", "Example:", "  weft help network create", "  weft help compose"})
+final class HelpCommand implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 
   @Option(
@@ -35,24 +37,14 @@ final class HelpCommand implements Runnable {
   private List<String> words = new ArrayList<>();
 
   @Override
-  public void run() {
+  public Integer call() throws IOException {
     CommandLine command = Objects.requireNonNull(spec).root().commandLine();
+    if (words.size() == 1) {
+      showTopic(command, words.getFirst());
+      return ExitCodes.DONE;
+    }
     for (String word : words) {
       CommandLine subcommand = command.getSubcommands().get(word);
-      if (subcommand == null && words.size() == 1) {
-        Optional<String> page = Manual.read(word);
-        if (page.isPresent()) {
-          command.getOut().append(page.get()).flush();
-          return;
-        }
-        if (Manual.isPage(word)) {
-          throw new ApiException(
-              ErrorKind.NOT_FOUND_OR_FALSE,
-              InputText.excerpt(
-                  "no page '%s' is installed; 'weft help manual' lists them, except in a container image"
-                      .formatted(word)));
-        }
-      }
       if (subcommand == null) {
         throw new ParameterException(
             command, Suggestions.unknownCommand(command.getCommandSpec(), word));
@@ -63,5 +55,38 @@ final class HelpCommand implements Runnable {
       GroupedHelp.listAll(command);
     }
     command.usage(command.getOut());
+    return ExitCodes.DONE;
+  }
+
+  /** Prints the command or else the first page of this name, and lists the other such pages. */
+  private static void showTopic(CommandLine root, String word) throws IOException {
+    Manual manual = Manual.installed();
+    String name = Manual.pageName(word);
+    List<String> pages = new ArrayList<>(manual.named(name));
+    CommandLine command = root.getSubcommands().get(word);
+    if (command != null) {
+      command.usage(root.getOut());
+      pages.addAll(manual.named(name + "s"));
+    } else if (!pages.isEmpty()) {
+      root.getOut().append(manual.read(pages.removeFirst()));
+    } else {
+      List<String> known = new ArrayList<>(root.getSubcommands().keySet());
+      manual.pages().forEach(page -> known.add(Manual.bareName(page)));
+      String hint = Suggestions.didYouMean(Manual.bareName(name), known);
+      throw new ApiException(
+          name.equals(word) && !word.contains("/") ? ErrorKind.USAGE : ErrorKind.NOT_FOUND_OR_FALSE,
+          "no page or command '%s'%s (%s)"
+              .formatted(
+                  InputText.excerpt(word),
+                  hint,
+                  manual.pages().isEmpty()
+                      ? "this installation has no manual"
+                      : "see 'weft help manual' and 'weft help --all'"));
+    }
+    if (!pages.isEmpty()) {
+      root.getOut().append("\nSee also:\n");
+      pages.forEach(page -> root.getOut().append("  weft help " + page + "\n"));
+    }
+    root.getOut().flush();
   }
 }

@@ -1,44 +1,57 @@
 package io.weft.node.cli;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** The manual's pages, in a checkout or an installation. Messages cite them as in "guides/dns". */
-final class Manual {
-  private static final Pattern PAGE = Pattern.compile("([a-z]+/)?[A-Za-z-]+");
-  private static final String INDEX = "manual";
+/**
+ * The manual, in a checkout or an installation.
+ *
+ * @param pages such as "guides/dns", with guides before the pages for look-up
+ */
+record Manual(Path root, List<String> pages) {
+  private static final List<String> DIRECTORIES =
+      List.of("", "guides/", "operations/", "reference/", "internals/");
 
-  private Manual() {}
-
-  /** Whether a word can only be the name of a page, and not of a command. */
-  static boolean isPage(String word) {
-    return word.contains("/") || word.equals(INDEX);
-  }
-
-  /** The page's Markdown. The name may also be written as in a link, with "docs/" and ".md". */
-  static Optional<String> read(String word) {
-    String name = word.equals(INDEX) ? "README" : word.replaceAll("^docs/|\\.md$", "");
-    if (!PAGE.matcher(name).matches()) {
-      return Optional.empty();
-    }
+  static Manual installed() throws IOException {
     Path home = Path.of(System.getProperty("weft.home", "."));
-    return Stream.of("docs", "../share/weft/docs")
-        .map(directory -> home.resolve(directory).resolve(name + ".md"))
-        .filter(Files::isRegularFile)
-        .findFirst()
-        .map(Manual::text);
+    Path root =
+        home.resolve(Files.isDirectory(home.resolve("docs")) ? "docs" : "../share/weft/docs");
+    if (!Files.isDirectory(root)) {
+      return new Manual(root, List.of());
+    }
+    try (Stream<Path> files = Files.walk(root, 2, FileVisitOption.FOLLOW_LINKS)) {
+      return new Manual(
+          root,
+          files
+              .map(file -> root.relativize(file).toString())
+              .filter(file -> file.endsWith(".md"))
+              .map(Manual::pageName)
+              .sorted(
+                  Comparator.comparing(page -> DIRECTORIES.indexOf(page.replaceAll("[^/]+$", ""))))
+              .toList());
+    }
   }
 
-  private static String text(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + file, e);
-    }
+  /** A page's name, given as in a link or as "manual" for the index. */
+  static String pageName(String word) {
+    return word.equals("manual") ? "README" : word.replaceAll("^docs/|\\.md$", "");
+  }
+
+  static String bareName(String page) {
+    return page.substring(page.lastIndexOf('/') + 1);
+  }
+
+  /** The pages of this name, with or without their directory. */
+  List<String> named(String name) {
+    return pages.stream().filter(page -> page.equals(name) || bareName(page).equals(name)).toList();
+  }
+
+  String read(String page) throws IOException {
+    return Files.readString(root.resolve(page + ".md"));
   }
 }

@@ -131,10 +131,9 @@ public final class PolicyResource {
       @Param(name = "network", description = "Where to look for the names.")
           @Nullable String network) {
     var _ = calls.freshness(false); // catches up with a policy just applied on another host
+    String in = network == null ? "" : calls.network(network).name();
     try {
-      return calls
-          .policies(Explanations::of)
-          .explain(from, to, port, Objects.requireNonNullElse(network, ""), context());
+      return calls.policies(Explanations::of).explain(from, to, port, in, context());
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, String.valueOf(e.getMessage()), e);
     }
@@ -269,7 +268,8 @@ public final class PolicyResource {
     if (found.isEmpty() && network != null) {
       throw new ApiException(
           ErrorKind.NOT_FOUND_OR_FALSE,
-          "network '%s' has no policy '%s'; see 'weft policy ls'".formatted(network, name));
+          "network '%s' has no policy '%s'; see 'weft policy ls'"
+              .formatted(calls.network(network).name(), name));
     }
     tests().require(List.of(), found.stream().map(Policy::id).toList(), _ -> "");
     return calls

@@ -2,6 +2,7 @@ package io.weft.overlay.registry;
 
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.input.Nearest;
 import io.weft.overlay.ipam.LocalAddresses;
 import io.weft.overlay.ipam.SpareRanges;
 import io.weft.vxlan.desired.Bandwidth;
@@ -9,6 +10,7 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -263,5 +265,13 @@ public record Network(
   /** Whether either subnet overlaps the prefix. */
   public boolean overlaps(IpPrefix prefix) {
     return subnet.overlaps(prefix) || (subnet6 != null && subnet6.overlaps(prefix));
+  }
+
+  /** The error for an unknown network, with the known name that was probably meant. */
+  public static String notFound(String name, Stream<String> known) {
+    String hint = Nearest.hint(name, known.toList());
+    return "there is no network '%s'%s"
+        .formatted(
+            name, hint.isEmpty() ? "; see 'weft networks', or run 'weft network create'" : hint);
   }
 }

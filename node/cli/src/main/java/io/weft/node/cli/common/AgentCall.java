@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 /** A command that makes one API request and prints the response. */
 public abstract class AgentCall<T> implements Callable<Integer> {
   @Mixin private final SocketOption socket = new SocketOption();
-  @Mixin private final OutputOption output = new OutputOption();
+  @Mixin protected final OutputOption output = new OutputOption();
 
   @Spec private @Nullable CommandSpec spec;
   private @Nullable HostNames names;

@@ -34,6 +34,13 @@ public final class ListOptions {
       T response, OutputOption output, UnaryOperator<String> hostName, Function<T, String> table) {
     T shown = filters.isEmpty() ? response : filtered(response, hostName);
     output.print(shown, () -> quiet ? keys(shown) : table.apply(shown));
+    for (String filter : filters) {
+      if (filter.startsWith("network=")) {
+        String name = filter.substring("network=".length());
+        List<String> known = Json.convert(response, JsonNode.class).findValuesAsText("network");
+        output.noteIfMistyped(name, known);
+      }
+    }
   }
 
   @SuppressWarnings("unchecked") // converted back to its own class

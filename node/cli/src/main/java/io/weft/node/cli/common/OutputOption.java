@@ -6,7 +6,9 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.weft.node.api.Json;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.input.Nearest;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,6 +63,14 @@ public final class OutputOption {
       case yaml -> out.print(yaml(answer));
     }
     out.flush();
+  }
+
+  /** For a network name that need not exist: warns if it looks like a typo of a known one. */
+  public void noteIfMistyped(String network, List<String> known) {
+    if (!known.contains(network)) {
+      Nearest.of(network, known)
+          .ifPresent(near -> note("network '%s': did you mean '%s'?".formatted(network, near)));
+    }
   }
 
   public static String yaml(Object answer) {

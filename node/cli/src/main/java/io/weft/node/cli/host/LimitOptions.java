@@ -1,6 +1,9 @@
 package io.weft.node.cli.host;
 
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.WorkerLimits;
+import io.weft.node.cli.common.OutputOption;
 import io.weft.overlay.registry.Grant;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +47,14 @@ final class LimitOptions {
       paramLabel = "PATTERN",
       description = "Limit its endpoints to this name; '*' matches any text. Repeatable.")
   private @Nullable List<String> endpointNames;
+
+  /** A scope may name a network that is created later, so a likely typo is only a warning. */
+  void noteMistypedNetworks(ApiClient client, OutputOption output) {
+    if (networks != null) {
+      List<String> known = client.networks().networks().stream().map(NetworkView::name).toList();
+      networks.forEach(network -> output.noteIfMistyped(network, known));
+    }
+  }
 
   /** The limits that the flags set, with all others omitted. */
   WorkerLimits limits(@Nullable Duration ephemeral) {

@@ -67,6 +67,7 @@ public final class RoleCommands {
     public Integer call() throws InterruptedException {
       ApiClient client = socket.client();
       HostRotations rotations = new HostRotations(client, wait, output, "demoted");
+      options.noteMistypedNetworks(client, output);
       RoleView host =
           client.demoteNode(node, resetScope ? options.replacingScope() : options.limits(null));
       String rotated = rotations.rotatesCa() ? rotations.await(host.node()) + "\n" : "";

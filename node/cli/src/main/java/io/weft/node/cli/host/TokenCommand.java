@@ -72,6 +72,7 @@ public final class TokenCommand extends CommandGroup {
 
     @Override
     protected TokenView ask(ApiClient client) {
+      options.noteMistypedNetworks(client, output);
       WorkerLimits limits = options.limits(ephemeral);
       return client.createToken(
           new TokenRequest(

@@ -12,6 +12,7 @@ import io.weft.node.cli.common.SocketOption;
 import io.weft.node.input.InputFiles;
 import io.weft.node.input.PolicyViews;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.ResourceId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -166,14 +166,13 @@ final class PolicyApplyCommand implements Callable<Integer> {
   }
 
   private static void requireNetworks(ApiClient client, List<PolicyView> policies) {
-    Set<String> networks =
-        client.networks().networks().stream().map(NetworkView::name).collect(Collectors.toSet());
+    List<String> networks = client.networks().networks().stream().map(NetworkView::name).toList();
     for (PolicyView policy : policies) {
       if (!networks.contains(policy.network())) {
         throw new ApiException(
             ErrorKind.NOT_FOUND_OR_FALSE,
-            "no network '%s' for policy '%s'; create it, or choose another with --network"
-                .formatted(policy.network(), policy.name()));
+            "policy '%s': %s"
+                .formatted(policy.name(), Network.notFound(policy.network(), networks.stream())));
       }
     }
   }

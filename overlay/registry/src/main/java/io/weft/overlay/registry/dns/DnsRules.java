@@ -23,7 +23,7 @@ public final class DnsRules {
   static CommandResult put(RegistryData data, DnsRecordSet given, boolean merge) {
     Network network = data.networks.named(given.network());
     if (network == null) {
-      return Refusals.noNetwork(given.network());
+      return Refusals.noNetwork(data, given.network());
     }
     if (network.kind() == NetworkKind.POOL) {
       return Refusals.invalid("a pool has no resolver; use an overlay or internal network");

@@ -63,7 +63,7 @@ final class WorkerRules {
               ? Refusals.invalid("a region has 1 to " + MAX_REGION_CHARS + " characters")
               : null;
       case Approval.Route route when data.networks.named(route.network()) == null ->
-          Refusals.noNetwork(route.network());
+          Refusals.noNetwork(data, route.network());
       case Approval.Route route ->
           host.grant().scope().allowsNetwork(route.network())
               ? null

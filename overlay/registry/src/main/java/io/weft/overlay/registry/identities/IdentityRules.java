@@ -47,7 +47,7 @@ public final class IdentityRules {
       RegistryData data, WorkloadIdentity identity, boolean replace, boolean keepDeparted) {
     Network network = data.networks.named(identity.network());
     if (network == null) {
-      return Refusals.noNetwork(identity.network());
+      return Refusals.noNetwork(data, identity.network());
     }
     if (network.kind() == NetworkKind.POOL) {
       return Refusals.invalid(

@@ -46,7 +46,7 @@ public final class LeaseRules {
     }
     Network network = data.networks.named(c.network());
     if (network == null) {
-      return Refusals.noNetwork(c.network());
+      return Refusals.noNetwork(data, c.network());
     }
     List<Lease> granted = new ArrayList<>();
     Refused none = WorkerQuota.checkNetwork(data, c.host(), network);
@@ -70,7 +70,7 @@ public final class LeaseRules {
     }
     Network network = data.networks.named(c.network());
     if (network == null) {
-      return Refusals.noNetwork(c.network());
+      return Refusals.noNetwork(data, c.network());
     }
     IpPrefix subnet = c.address().isIpv6() ? network.subnet6() : network.subnet();
     if (subnet == null || !subnet.contains(c.address())) {

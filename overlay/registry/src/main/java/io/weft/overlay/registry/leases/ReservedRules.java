@@ -45,7 +45,7 @@ public final class ReservedRules {
     }
     Network network = data.networks.named(c.network());
     if (network == null) {
-      return Refusals.noNetwork(c.network());
+      return Refusals.noNetwork(data, c.network());
     }
     bad = checkRequestable(network, c.address());
     if (bad != null) {

@@ -311,7 +311,7 @@ final class NetworkRules {
   static CommandResult update(RegistryData data, NetworkCommands.UpdateNetwork c) {
     Network old = data.networks.named(c.name());
     if (old == null) {
-      return Refusals.noNetwork(c.name());
+      return Refusals.noNetwork(data, c.name());
     }
     Network network = old.with(c.settings());
     if ((old.kind() == NetworkKind.POOL) != (network.kind() == NetworkKind.POOL)) {
@@ -346,9 +346,7 @@ final class NetworkRules {
   static CommandResult remove(RegistryData data, RemoveNetwork c) {
     Network network = data.networks.named(c.name());
     if (network == null) {
-      return new Refused(
-          RefusalCode.UNKNOWN,
-          "there is no network '%s'; 'weft network ls' lists them".formatted(c.name()));
+      return Refusals.noNetwork(data, c.name());
     }
     PolicyRules.removeAllOf(data, network);
     data.networks.retire(network, data.timeMillis + data.quarantineMillis);

@@ -40,7 +40,7 @@ public final class PolicyRules {
         return bad;
       }
       if (data.networks.named(policy.network()) == null) {
-        return Refusals.noNetwork(policy.network());
+        return Refusals.noNetwork(data, policy.network());
       }
       bad = conflict(next, policy);
       if (bad != null) {

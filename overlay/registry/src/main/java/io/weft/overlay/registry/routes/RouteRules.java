@@ -48,7 +48,7 @@ public final class RouteRules {
   static CommandResult put(RegistryData data, DeclaredRoute route) {
     Network network = data.networks.named(route.network());
     if (network == null) {
-      return Refusals.noNetwork(route.network());
+      return Refusals.noNetwork(data, route.network());
     }
     if (network.kind() != NetworkKind.OVERLAY) {
       return Refusals.invalid(

@@ -39,7 +39,7 @@ public final class ServiceRules {
     }
     Network network = data.networks.named(c.network());
     if (network == null) {
-      return Refusals.noNetwork(c.network());
+      return Refusals.noNetwork(data, c.network());
     }
     ServiceSpec spec = c.spec();
     if (spec != null) {

@@ -4,6 +4,7 @@ import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
+import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.security.identity.NodeId;
@@ -98,10 +99,10 @@ public final class Refusals {
             + why.formatted(Math.ceilDiv(data.recoveryUntilMillis - data.timeMillis, 1000)));
   }
 
-  public static Refused noNetwork(String name) {
+  public static Refused noNetwork(RegistryData data, String name) {
     return new Refused(
         RefusalCode.UNKNOWN,
-        "there is no network '%s'; create it with 'weft network create %s'".formatted(name, name));
+        Network.notFound(name, data.networks.all().stream().map(Network::name)));
   }
 
   public static Refused unknown(NodeId id) {
