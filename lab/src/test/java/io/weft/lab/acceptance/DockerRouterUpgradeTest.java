@@ -62,7 +62,7 @@ final class DockerRouterUpgradeTest {
       host.startAgent();
       assertBehindTheRouter();
       assertConnectionsCarry("after");
-      awaitOutput(host, "weft status | grep -c 'feature level *7'", "1");
+      eventually(() -> assertThat(host.client().status().featureLevel()).isEqualTo(7));
       assertThat(host.sh("weft export"))
           .doesNotContain("docker-interfaces: auto", "docker-interfaces: two");
       host.sh("docker exec quiet ping -c1 -W10 192.0.2.254");

@@ -34,7 +34,7 @@ final class LostHostTest {
   void theSecondOfTwoHostsRecoversWithOneCommandAndAdmitsAReplacement() throws Exception {
     try (AcceptanceLab lab = AcceptanceLab.up(2)) {
       untilHolders(lab, 2, "host1", "host2");
-      assertThat(StatusTable.of(lab.client(2).status()))
+      assertThat(StatusTable.of(lab.client(2).status(), List.of()))
           .contains("0 host failures, or 1 with 'weft registry recover' (CA key on host1, host2)");
       lab.createNetwork(1, "blue", "10.32.0.0/16");
       Attached kept = lab.attach(2, "blue", "kept");

@@ -7,6 +7,7 @@ import io.weft.node.api.view.EndpointsView;
 import io.weft.node.http.Router;
 import io.weft.node.resource.endpoints.EndpointResource;
 import io.weft.node.resource.members.MemberResource;
+import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.node.table.HostNames;
@@ -22,11 +23,15 @@ final class TableRoutes {
 
   static void addTo(Router router, AgentApi api) {
     var status = api.resource(StatusResource.class);
+    var networks = api.resource(NetworkResource.class);
     var members = api.resource(MemberResource.class);
     var tunnels = api.resource(TunnelResource.class);
     var endpoints = api.resource(EndpointResource.class);
     Supplier<HostNames> names = () -> new HostNames(members.listMembers().members());
-    add(router, "status", () -> StatusTable.of(status.getStatus()));
+    add(
+        router,
+        "status",
+        () -> StatusTable.of(status.getStatus(), networks.listNetworks(true).networks()));
     add(router, "members", () -> Listings.members(members.listMembers()));
     add(router, "tunnels", () -> Listings.tunnels(tunnels.listTunnels(), names.get()::of));
     add(

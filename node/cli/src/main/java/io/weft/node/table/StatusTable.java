@@ -1,22 +1,32 @@
 package io.weft.node.table;
 
 import io.weft.node.api.WeftVersion;
+import io.weft.node.api.view.NetworkView;
 import io.weft.node.api.view.QuorumView;
 import io.weft.node.api.view.StatusView;
 import io.weft.node.api.view.TunnelCountsView;
 import io.weft.node.api.view.WarningView;
+import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.state.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 
 /** The text of {@code weft status}. */
 public final class StatusTable {
+  private static final int NETWORKS_NAMED = 3;
 
   private StatusTable() {}
 
-  public static String of(StatusView s) {
-    return new Table("NODE", s.name())
-            .row("id", s.node())
+  /** The rows that an operator needs. The JSON has the rest. */
+  public static String of(StatusView s, List<NetworkView> networks) {
+    Table table =
+        new Table("NODE", s.name())
             .row("cluster", s.cluster())
             .row("address", s.address())
             .row("role", s.role() == null ? "unknown" : s.role())
@@ -26,29 +36,43 @@ public final class StatusTable {
             .row("tunnels", tunnels(s.tunnels()))
             .row("quorum", quorum(s.quorum()))
             .row("tolerates", tolerance(s.quorum()))
-            .row(
-                "registry",
-                s.raftRole()
-                    + (s.term() == null ? "" : ", term " + s.term())
-                    + ", index "
-                    + s.commitIndex()
-                    + (s.registryDiverged() ? ", DIVERGED from the leader" : ""))
-            .row("driver", s.driver() + " (" + s.driverWhy() + ")")
-            .row("mtu", s.mtu())
-            .row("generation", s.generation())
-            .row("incarnation", s.incarnation())
-            .row("version", s.version())
-            .row(
-                "feature level",
-                "%d (this host supports %d%s%s)"
-                        .formatted(
-                            s.featureLevel(),
-                            s.supportedFeatureLevel(),
-                            listed("to upgrade", s.outdatedHosts()),
-                            listed("unreachable", s.unreachableHosts()))
-                    + upgrade(s).map(state -> ", " + state).orElse(""))
-            .format()
-        + warnings(s.warnings());
+            .row("driver", s.driver() + " (" + s.driverWhy().split(";", 2)[0] + ")")
+            .row("mtu", mtu(s, networks))
+            .row("version", s.version());
+    if (upgrade(s).isPresent() || !s.outdatedHosts().isEmpty()) {
+      table.row(
+          "feature level",
+          "%d (this host supports %d%s%s)%s"
+              .formatted(
+                  s.featureLevel(),
+                  s.supportedFeatureLevel(),
+                  listed("to upgrade", s.outdatedHosts()),
+                  listed("unreachable", s.unreachableHosts()),
+                  upgrade(s).map(state -> ", " + state).orElse("")));
+    }
+    return table.format() + warnings(s.warnings());
+  }
+
+  /** The MTU of containers on this host, by network if it differs. */
+  private static String mtu(StatusView s, List<NetworkView> networks) {
+    SortedMap<Integer, List<String>> names = new TreeMap<>(Comparator.reverseOrder());
+    networks.stream()
+        .filter(network -> !network.kind().equals(NetworkKind.POOL.text()))
+        .forEach(n -> names.computeIfAbsent(n.mtu(), _ -> new ArrayList<>()).add(n.name()));
+    if (names.size() <= 1) {
+      return ""
+          + (names.isEmpty() ? Math.min(s.mtu(), RegistryLimits.DEFAULT_MTU) : names.firstKey());
+    }
+    StringJoiner text = new StringJoiner("; ");
+    names.forEach(
+        (mtu, in) ->
+            text.add(
+                mtu
+                    + " in "
+                    + (in.size() > NETWORKS_NAMED
+                        ? in.size() + " networks"
+                        : String.join(", ", in))));
+    return text.toString();
   }
 
   /** Says whether the feature level is held or will rise; empty if no upgrade is under way. */
