@@ -13,14 +13,12 @@ import io.weft.node.cli.common.ListOptions;
 import io.weft.node.cli.common.RegistryCall;
 import io.weft.node.cli.common.ResourceType;
 import io.weft.node.input.PolicyViews;
+import io.weft.node.table.PolicyRow;
 import io.weft.node.table.Table;
-import io.weft.overlay.registry.Policy;
-import io.weft.vxlan.desired.PolicyDirection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,36 +39,16 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Example:", "  weft policy apply db.yaml"})
 public final class PolicyCommand extends CommandGroup {
-  /** A row for each rule. */
+  private static final int COLUMNS = 120;
+
   static String table(List<PolicyView> policies, Map<String, Long> denied) {
     Table table = new Table("NAME", "NETWORK", "SELECT", "FROM", "PORTS", "TO", "DENIED");
     for (PolicyView view : policies) {
-      Policy policy = PolicyViews.policy(view);
-      if (policy.directions().isEmpty()) {
-        table.row(policy.name(), policy.network(), "(only tests)", null, null, null, null);
+      for (PolicyRow r : PolicyRow.of(PolicyViews.policy(view), denied)) {
+        table.row(r.name(), r.network(), r.select(), r.from(), r.ports(), r.to(), r.denied());
       }
-      policy
-          .directions()
-          .forEach(
-              (direction, rules) -> {
-                boolean ingress = direction == PolicyDirection.INGRESS;
-                BiConsumer<String, String> row =
-                    (peers, ports) ->
-                        table.row(
-                            policy.name(),
-                            policy.network(),
-                            policy.select(),
-                            ingress ? peers : null,
-                            ports,
-                            ingress ? null : peers,
-                            policy.audit() ? "(audit)" : denied.get(policy.id()));
-                if (rules.isEmpty()) {
-                  row.accept("nobody", "-");
-                }
-                rules.forEach(rule -> row.accept(rule.peersText(), rule.portsText()));
-              });
     }
-    return table.format();
+    return table.format(COLUMNS);
   }
 
   static String encoded(String text) {
