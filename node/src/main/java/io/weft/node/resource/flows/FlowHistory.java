@@ -1,6 +1,7 @@
 package io.weft.node.resource.flows;
 
 import io.weft.hostnet.flow.FlowSample.Arrival;
+import io.weft.node.api.view.FlowView;
 import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.node.api.view.WorkloadFlowsView;
 import io.weft.node.api.view.WorkloadView;
@@ -88,21 +89,33 @@ final class FlowHistory {
    * Records a flow. {@code wouldDeny} is part of its key, to separate clients that only an address
    * rule distinguishes.
    */
-  synchronized void add(Connection flow, boolean allowed, boolean wouldDeny, long nowMillis) {
+  void add(Connection flow, boolean allowed, boolean wouldDeny, long nowMillis) {
+    add(new Seen(flow, allowed, nowMillis, null), wouldDeny);
+  }
+
+  /** Records a flow with the verdict that it was observed to get. */
+  void add(Connection flow, FlowView observed, long nowMillis) {
+    boolean allowed = observed.direction() == null;
+    add(
+        new Seen(flow, allowed, nowMillis, allowed ? null : observed),
+        !flow.isLookup() && !observed.wouldDeny().isEmpty());
+  }
+
+  private synchronized void add(Seen seen, boolean wouldDeny) {
     changes++;
-    Seen seen = new Seen(flow, allowed, nowMillis);
+    Connection flow = seen.connection();
     List<Object> byAddress = key(flow, identity(flow.to()), wouldDeny);
     List<Object> byName =
         flow.to().domain() == null
             ? byAddress
             : key(flow, WorkloadViews.byName(flow.to(), List.of()), wouldDeny);
     if (flow.isFailedLookup()) {
-      failed.put(byName, new Seen(flow, false, nowMillis));
-    } else if (flow.isLookup() && allowed) {
+      failed.put(byName, new Seen(flow, false, seen.millis(), null));
+    } else if (flow.isLookup() && seen.passed()) {
       evicted(Gap.EVICTED_LOOKUPS, answered.put(byName, seen));
     } else if (flow.isLookup()) {
       refused.put(byName, seen);
-    } else if (!allowed) {
+    } else if (!seen.passed()) {
       denied.put(byAddress, seen);
       deniedByName.put(byName, seen);
     } else if (flow.arrival() != Arrival.DIRECT) {
@@ -147,7 +160,7 @@ final class FlowHistory {
     evicted(
         Gap.EVICTED,
         crowded
-            ? published.put(shared, new Seen(anyone, true, seen.millis()))
+            ? published.put(shared, new Seen(anyone, true, seen.millis(), null))
             : published.put(key, seen));
   }
 
@@ -238,6 +251,7 @@ final class FlowHistory {
         .removeIf(
             flow ->
                 flow.lookup()
+                    && flow.passed()
                     && flow.verdict().equals(WorkloadFlowView.ALLOWED)
                     && connected.contains(ends(flow)));
     return new WorkloadFlowsView(List.copyOf(flows.values()), gaps(query, start, nowMillis));
@@ -285,6 +299,7 @@ final class FlowHistory {
     Connection flow = seen.connection();
     Verdict enforced = flow.enforced(policies);
     List<String> audit = flow.wouldDeny(policies);
+    FlowView denial = seen.denial();
     String verdict = enforced.allowed() ? WorkloadFlowView.ALLOWED : WorkloadFlowView.DENIED;
     return new WorkloadFlowView(
         flow.network(),
@@ -294,10 +309,12 @@ final class FlowHistory {
             : WorkloadViews.of(flow.to(), labels),
         flow.portText(),
         audit.isEmpty() ? verdict : WorkloadFlowView.WOULD_DENY,
-        audit.isEmpty() ? enforced.deciding().policies() : audit,
+        denial != null
+            ? denial.policies()
+            : audit.isEmpty() ? enforced.deciding().policies() : audit,
         seen.passed(),
         seen.millis(),
-        flow.cause(policies),
+        denial != null ? denial.reason() : flow.cause(policies),
         flow.arrival() == Arrival.DIRECT ? null : true);
   }
 }

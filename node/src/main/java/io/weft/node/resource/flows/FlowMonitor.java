@@ -287,7 +287,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
       FlowView view =
           names.view(
               recent.nextIndex(), flow, lookup.refused() ? PolicyDirection.EGRESS : null, false);
-      history.add(flow, !lookup.refused(), false, System.currentTimeMillis());
+      history.add(flow, view, System.currentTimeMillis());
       if (lookup.refused() || !view.wouldDeny().isEmpty()) {
         recent.add(view, false);
       }
@@ -330,8 +330,7 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
           && sample.denied() == null) {
         all.forEach(flow -> history.missed(FlowHistory.Gap.SHARED_ADDRESS, flow.network(), now));
       }
-      all.forEach(
-          flow -> history.add(flow, view.direction() == null, !view.wouldDeny().isEmpty(), now));
+      all.forEach(flow -> history.add(flow, view, now));
     } else if (sample.denied() == null && sample.arrival() == Arrival.DIRECT) {
       history.missed(
           FlowHistory.Gap.VANISHED,

@@ -1,5 +1,6 @@
 package io.weft.node.resource.flows;
 
+import io.weft.node.api.view.FlowView;
 import io.weft.overlay.policy.Party;
 import io.weft.overlay.records.EndpointRecord;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The most recent flows, bounded in number and in the size of their endpoints' labels. */
 final class FlowTable {
@@ -17,7 +19,8 @@ final class FlowTable {
    */
   static final int MAX_LABEL_CHARS = 32 << 20;
 
-  record Seen(Connection connection, boolean passed, long millis) {}
+  /** {@code denial} explains a denied flow under the policies of its time. */
+  record Seen(Connection connection, boolean passed, long millis, @Nullable FlowView denial) {}
 
   private final SequencedMap<List<Object>, Seen> flows = new LinkedHashMap<>();
   private final int maxFlows;

@@ -86,7 +86,8 @@ final class MergedFlows {
                 Comparator.comparing(WorkloadFlowView::network)
                     .thenComparing(f -> f.from().name())
                     .thenComparing(f -> f.to().name())
-                    .thenComparing(WorkloadFlowView::port))
+                    .thenComparing(WorkloadFlowView::port)
+                    .thenComparing(WorkloadFlowView::passed))
             .toList(),
         List.copyOf(gaps));
   }

@@ -1,5 +1,6 @@
 package io.weft.node.resource.flows;
 
+import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.node.api.view.WorkloadView;
 import io.weft.overlay.labels.LabelServices;
 import io.weft.overlay.policy.Party;
@@ -40,7 +41,8 @@ final class WorkloadViews {
   static WorkloadView destination(Connection flow, List<String> moreKeys) {
     WorkloadView to = byName(flow.to(), moreKeys);
     return flow.isFailedLookup()
-        ? new WorkloadView(to.name() + " (unresolved)", to.labels(), null, false, to.domain())
+        ? new WorkloadView(
+            to.name() + WorkloadFlowView.UNRESOLVED, to.labels(), null, false, to.domain())
         : to;
   }
 

@@ -7,6 +7,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.node.api.Json;
+import io.weft.node.api.view.FlowView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.node.api.view.WorkloadFlowsView;
@@ -29,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -186,6 +188,41 @@ class SuggestionTest {
         PolicyIndex.EMPTY.with(
             EncodedPolicy.of(new Policy("closed", "blue", LabelSelector.ALL, List.of())));
     assertThat(suggested(false, false, closed).all()).isEmpty();
+  }
+
+  @Test
+  void aFlowKeepsItsOutcomeAndTimeWhenThePoliciesChange() {
+    Connection ssh = tcp(endpoint(Map.of("app", "web")), endpoint(Map.of("app", "db")), 22);
+    PolicyIndex closed =
+        PolicyIndex.EMPTY.with(
+            EncodedPolicy.of(new Policy("closed", "blue", LabelSelector.ALL, List.of())));
+    history.add(ssh, true, false, 1);
+    history.add(
+        ssh,
+        new FlowView(
+            0,
+            "",
+            "blue",
+            "",
+            "",
+            "",
+            "",
+            "tcp/22",
+            "denied",
+            "ingress",
+            List.of("old"),
+            List.of(),
+            "why"),
+        2);
+    Function<WorkloadFlowView, String> row =
+        f -> "%s|%s|%d".formatted(f.outcome(), f.policyText(), f.lastSeenMillis());
+    assertThat(report(0, closed).flows())
+        .map(row)
+        .containsExactly("allowed|now blocked by closed|1", "denied|old|2");
+    assertThat(report(0, PolicyIndex.EMPTY).flows())
+        .map(row)
+        .containsExactly("allowed||1", "denied|old (since lifted)|2");
+    assertThat(report(0, PolicyIndex.EMPTY).flows().getLast().reason()).isEqualTo("why");
   }
 
   private static Party outside(int n) {

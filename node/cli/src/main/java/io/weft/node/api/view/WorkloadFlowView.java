@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param port such as tcp/443; dns for lookups of the destination's name
  * @param verdict under the current policies: allowed, denied, or would-deny for audit mode
- * @param policies those that decide the verdict
- * @param passed whether policy allowed one at the time
- * @param reason why it is denied, or would be
+ * @param policies those that denied them, or else those that decide the verdict
+ * @param passed whether policy allowed them at the time; allowed and denied ones are listed apart
+ * @param reason why they were denied, or would be
  * @param published true if they came through a port that Docker publishes
  */
 public record WorkloadFlowView(
@@ -34,6 +34,9 @@ public record WorkloadFlowView(
   public static final String WOULD_DENY = "would-deny";
   public static final String LOOKUP = "dns";
 
+  /** Ends the destination's name in a lookup that failed for a reason other than policy. */
+  public static final String UNRESOLVED = " (unresolved)";
+
   /** Validates a peer's report. */
   public WorkloadFlowView {
     Stream.of(network, from, to, verdict).forEach(Objects::requireNonNull);
@@ -45,26 +48,29 @@ public record WorkloadFlowView(
     return port.equals(LOOKUP);
   }
 
+  /** What happened to these connections. Only an audit's prediction replaces "allowed". */
+  public String outcome() {
+    if (!passed && !to.name().endsWith(UNRESOLVED)) {
+      return DENIED;
+    }
+    return verdict.equals(WOULD_DENY) ? WOULD_DENY : ALLOWED;
+  }
+
+  /** The deciding policies, and whether a new connection would fare differently. */
+  public String policyText() {
+    String names = String.join(",", policies);
+    if (outcome().equals(DENIED)) {
+      return verdict.equals(DENIED) ? names : (names + " (since lifted)").strip();
+    }
+    return verdict.equals(DENIED) ? "now blocked by " + names : names;
+  }
+
   public List<Object> key() {
-    return List.of(network, from, to, port, verdict, published != null);
+    return List.of(network, from, to, port, verdict, passed, published != null);
   }
 
   /** Merges the reports of several replicas or hosts into this map. */
   public void addTo(Map<List<Object>, WorkloadFlowView> flows) {
-    flows.merge(
-        key(),
-        this,
-        (old, _) ->
-            new WorkloadFlowView(
-                network,
-                from,
-                to,
-                port,
-                verdict,
-                policies,
-                passed || old.passed,
-                Math.max(lastSeenMillis, old.lastSeenMillis),
-                reason != null ? reason : old.reason,
-                published));
+    flows.merge(key(), this, (old, _) -> old.lastSeenMillis > lastSeenMillis ? old : this);
   }
 }

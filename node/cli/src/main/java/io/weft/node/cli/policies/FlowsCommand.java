@@ -52,10 +52,7 @@ public final class FlowsCommand implements Callable<Integer> {
   @Option(names = "--audit", description = "Show only what a policy in audit mode would deny.")
   private boolean audit;
 
-  @Option(
-      names = "--all-hosts",
-      description =
-          "Summarize every host's flows by workload, with verdicts under the current policies.")
+  @Option(names = "--all-hosts", description = "Summarize every host's flows by workload.")
   private boolean allHosts;
 
   @Option(names = "--network", paramLabel = "NAME", description = "Show only this network.")
@@ -99,7 +96,7 @@ public final class FlowsCommand implements Callable<Integer> {
                       f.to(),
                       f.port(),
                       verdict(f),
-                      policies(f).isEmpty() ? null : policies(f)));
+                      policies(f)));
       output.print(recent, table::format);
       return ExitCodes.DONE;
     }
@@ -136,7 +133,7 @@ public final class FlowsCommand implements Callable<Integer> {
     WorkloadFlowsView all =
         client.get(
             "/v1/workload-flows" + observation.query(network) + naming(), WorkloadFlowsView.class);
-    List<WorkloadFlowView> flows = all.flows().stream().filter(f -> shows(f.verdict())).toList();
+    List<WorkloadFlowView> flows = all.flows().stream().filter(f -> shows(f.outcome())).toList();
     Table table = table("NETWORK", "FROM", "TO", "PORT", "VERDICT", "POLICY", "LAST SEEN");
     for (WorkloadFlowView f : flows) {
       row(
@@ -146,8 +143,8 @@ public final class FlowsCommand implements Callable<Integer> {
           f.from().name(),
           f.to().name(),
           f.port(),
-          f.verdict(),
-          f.policies().isEmpty() ? null : String.join(",", f.policies()),
+          f.outcome(),
+          f.policyText(),
           Instant.ofEpochMilli(f.lastSeenMillis()).truncatedTo(ChronoUnit.SECONDS));
     }
     output.print(new WorkloadFlowsView(flows, all.gaps()), table::format);
