@@ -25,6 +25,7 @@ const commands = {
   click: selector => page.click(selector),
   evaluate: expression => page.evaluate(expression),
   scheme: name => page.emulateMedia({ colorScheme: name === 'dark' ? 'dark' : 'light' }),
+  width: pixels => page.setViewportSize({ width: Number(pixels), height: 900 }),
   screenshot: async path => void (await page.screenshot({ path, fullPage: true })),
   errors: async () => errors.join('\t'),
 };

@@ -65,6 +65,11 @@ public final class Browser implements AutoCloseable {
     call("scheme", name);
   }
 
+  /** Sets the window's width in CSS pixels. */
+  public void width(int pixels) throws IOException {
+    call("width", Integer.toString(pixels));
+  }
+
   public void screenshot(String name) throws IOException {
     call("screenshot", "target/screenshots/" + name + ".png");
   }

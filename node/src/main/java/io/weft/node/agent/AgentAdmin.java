@@ -10,8 +10,6 @@ import io.weft.node.metrics.AgentMetrics;
 import io.weft.node.resource.discovery.DashboardResource;
 import io.weft.node.resource.discovery.DiscoveryResource;
 import io.weft.node.resource.policies.PolicyResource;
-import io.weft.node.resource.status.StatusResource;
-import io.weft.node.resource.tunnels.TunnelResource;
 import io.weft.overlay.agent.query.ReplicaQueries;
 import io.weft.overlay.labels.DiscoveryQuery;
 import java.util.Optional;
@@ -37,13 +35,7 @@ record AgentAdmin(
         api.resource(DiscoveryResource.class),
         api.resource(DashboardResource.class),
         new Dashboard(
-            api.calls(),
-            api.health(),
-            api.events(),
-            api.resource(StatusResource.class),
-            api.resource(TunnelResource.class),
-            api.resource(PolicyResource.class),
-            new FlowPanel(api.flows())));
+            api.calls(), api.health(), api.events(), api::resource, new FlowPanel(api.flows())));
   }
 
   @Override

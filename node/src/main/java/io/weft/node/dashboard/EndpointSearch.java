@@ -1,99 +1,68 @@
 package io.weft.node.dashboard;
 
-import io.weft.gossip.IpText;
-import io.weft.gossip.Member;
+import io.weft.node.api.view.EndpointView;
 import io.weft.node.dashboard.DashboardState.EndpointRow;
+import io.weft.node.dashboard.DashboardState.Page;
 import io.weft.node.report.Redaction;
-import io.weft.overlay.agent.query.EndpointQueries;
-import io.weft.overlay.records.ClusterEndpoints;
-import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.records.PublicLabels;
-import io.weft.overlay.records.WeftLabels;
-import io.weft.overlay.registry.Network;
-import io.weft.security.identity.NodeId;
+import io.weft.node.table.HostNames;
+import io.weft.node.table.Listings;
+import io.weft.overlay.records.LabelGroup;
+import io.weft.overlay.registry.PolicyLabels;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Searches on the agent, so that a response stays small in a cluster of any size. */
-record EndpointSearch(
-    ClusterEndpoints endpoints, Map<NodeId, String> hostNames, Map<String, Network> networks) {
-  private static final int MAX_ROWS = 200;
-  private static final Comparator<EndpointRow> ORDER =
-      Comparator.comparing(EndpointRow::network)
-          .thenComparing(EndpointRow::name)
-          .thenComparing(EndpointRow::host);
-
-  /** Captures references only; {@link #find} runs off the control thread. */
-  static EndpointSearch of(EndpointQueries core) {
-    return new EndpointSearch(
-        core.liveEndpointSnapshot(),
-        core.members().stream().collect(Collectors.toMap(Member::id, Member::name)),
-        core.registry().networks().stream()
-            .collect(Collectors.toMap(Network::id, network -> network)));
-  }
-
-  int countOn(NodeId host) {
-    var records = endpoints.byHost().get(host);
-    return records == null ? 0 : records.size();
-  }
+final class EndpointSearch {
+  private EndpointSearch() {}
 
   /** The endpoints that contain every word of the search, ignoring case. */
-  DashboardState.Endpoints find(String search) {
-    List<String> words = List.of(search.toLowerCase(Locale.ROOT).strip().split("\\s+", -1));
-    PriorityQueue<EndpointRow> first = new PriorityQueue<>(ORDER.reversed());
-    int total = 0;
-    int matched = 0;
-    for (var host : endpoints.byHost().entrySet()) {
-      for (EndpointRecord endpoint : host.getValue().values()) {
-        total++;
-        EndpointRow row = row(host.getKey(), endpoint);
-        if (search.isBlank() || words.stream().allMatch(searchable(row, endpoint)::contains)) {
-          first.add(row);
-          if (++matched > MAX_ROWS) {
-            first.remove();
-          }
-        }
-      }
-    }
-    return new DashboardState.Endpoints(total, matched, first.stream().sorted(ORDER).toList());
+  static Page<EndpointRow> find(List<EndpointView> endpoints, HostNames hosts, String search) {
+    // A Docker container's alias has only the start of its ID.
+    List<String> words =
+        Stream.of(search.toLowerCase(Locale.ROOT).split("\\s+"))
+            .filter(word -> !word.isEmpty())
+            .map(word -> word.matches("[0-9a-f]{13,64}") ? Listings.shortId(word) : word)
+            .toList();
+    return Page.of(
+        endpoints.stream()
+            .filter(
+                e -> words.isEmpty() || words.stream().allMatch(text(e, row(e, hosts))::contains))
+            .sorted(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::name))
+            .toList(),
+        e -> row(e, hosts));
+  }
+
+  /** The text that a search matches. Its labels are redacted, so that no secret can be probed. */
+  private static String text(EndpointView e, EndpointRow row) {
+    List<String> parts =
+        new ArrayList<>(List.of(e.id(), e.name(), e.network(), e.mac(), e.host(), row.host()));
+    Stream.of(row.addresses(), row.labels(), e.aliases()).forEach(parts::addAll);
+    return String.join(" ", parts).toLowerCase(Locale.ROOT);
+  }
+
+  private static EndpointRow row(EndpointView e, HostNames hosts) {
+    List<String> labels = new ArrayList<>();
+    Stream.ofNullable(e.ingressBandwidth()).forEach(r -> labels.add("ingress-bandwidth " + r));
+    Stream.ofNullable(e.egressBandwidth()).forEach(r -> labels.add("egress-bandwidth " + r));
+    e.labels().forEach((key, value) -> labels.add(key + "=" + redacted(key, value)));
+    return new EndpointRow(
+        Listings.shortId(e.id()),
+        e.name(),
+        e.network(),
+        Stream.concat(Stream.of(e.ip()), Stream.ofNullable(e.ip6())).toList(),
+        hosts.of(e.host()),
+        labels);
   }
 
   /**
-   * The text that a search matches. Uses the redacted labels, so that a search cannot probe a
-   * hidden value.
+   * Discovery labels hold headers and password hashes, and a health check's path may be a token.
    */
-  private static String searchable(EndpointRow row, EndpointRecord endpoint) {
-    return Stream.of(
-            List.of(row.name(), row.network(), row.host()),
-            row.addresses(),
-            row.labels(),
-            endpoint.aliases())
-        .flatMap(List::stream)
-        .collect(Collectors.joining(" "))
-        .toLowerCase(Locale.ROOT);
-  }
-
-  private EndpointRow row(NodeId host, EndpointRecord endpoint) {
-    Optional<Network> network = Optional.ofNullable(networks.get(endpoint.networkId()));
-    List<String> labels = new ArrayList<>(WeftLabels.describeLimits(endpoint, network));
-    endpoint
-        .labels()
-        .forEach(
-            (key, value) ->
-                labels.add(
-                    PublicLabels.includes(key) ? key + "=" + Redaction.label(key, value) : key));
-    return new EndpointRow(
-        endpoint.name().isEmpty() ? endpoint.id() : endpoint.name(),
-        network.map(Network::name).orElse(endpoint.networkId()),
-        endpoint.ips().stream().map(IpText::of).toList(),
-        hostNames.getOrDefault(host, host.shortForm()),
-        labels);
+  private static String redacted(String key, String value) {
+    return LabelGroup.isDiscovery(key.replace(PolicyLabels.IMAGE, "")) || key.endsWith(".health")
+        ? Redaction.MASK
+        : Redaction.label(key, value);
   }
 }

@@ -1,6 +1,7 @@
 package io.weft.node.dashboard;
 
 import io.weft.node.api.ApiException;
+import io.weft.node.api.view.FlowView;
 import io.weft.node.api.view.WorkloadFlowView;
 import io.weft.node.api.view.WorkloadFlowsView;
 import io.weft.node.api.view.WorkloadView;
@@ -9,7 +10,9 @@ import io.weft.node.resource.flows.FlowResource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -20,6 +23,8 @@ public final class FlowPanel {
   private static final int MAX_HOSTS = 32;
   private static final int MAX_ROWS = 500;
   private static final int MAX_LOOKUPS = 50;
+  private static final int MAX_DENIALS = 50;
+  private static final int MAX_REFUSED_LOOKUPS = 20;
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final FlowResource resource;
@@ -31,8 +36,20 @@ public final class FlowPanel {
     this.resource = resource;
   }
 
-  FlowResource resource() {
-    return resource;
+  /** The latest denial of each source, destination and port; null if the kernel reports none. */
+  @Nullable List<FlowView> denials() {
+    Map<List<String>, FlowView> denials = new LinkedHashMap<>();
+    try {
+      for (FlowView flow : resource.listFlows(0, true, true).flows().reversed()) {
+        denials.putIfAbsent(List.of(flow.network(), flow.from(), flow.to(), flow.port()), flow);
+      }
+    } catch (ApiException _) {
+      return null;
+    }
+    return Stream.concat(
+            denials.values().stream().filter(flow -> !flow.lookup()).limit(MAX_DENIALS),
+            denials.values().stream().filter(FlowView::lookup).limit(MAX_REFUSED_LOOKUPS))
+        .toList();
   }
 
   /** The latest flows; null until the first collection ends. */
@@ -51,7 +68,14 @@ public final class FlowPanel {
 
   private static DashboardState.FlowRow row(WorkloadFlowView f) {
     return new DashboardState.FlowRow(
-        f.network(), name(f.from()), name(f.to()), f.port(), f.verdict(), f.policies(), f.reason());
+        f.network(),
+        name(f.from()),
+        name(f.to()),
+        f.port(),
+        f.outcome(),
+        f.policyText(),
+        f.reason(),
+        f.lastSeenMillis());
   }
 
   private DashboardState.Flows collect() {
@@ -63,7 +87,7 @@ public final class FlowPanel {
       List<DashboardState.FlowRow> further = new ArrayList<>();
       for (WorkloadFlowView f : all.flows()) {
         if (!f.lookup()) {
-          (pairs.add(List.of(f.network(), f.from(), f.to(), f.verdict())) ? first : further)
+          (pairs.add(List.of(f.network(), f.from(), f.to(), f.outcome())) ? first : further)
               .add(row(f));
         }
       }

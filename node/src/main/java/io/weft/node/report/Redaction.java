@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Hides secrets in text that users control. Weft's own keys are never collected. */
 public final class Redaction {
-  private static final String MASK = "[redacted]";
+  public static final String MASK = "[redacted]";
   private static final Pattern SENSITIVE_KEY =
       Pattern.compile(
           "(?i)secret|passw|pwd|pass\\b|token|key|auth(?!ors?\\b)|credential|dsn|webhook");

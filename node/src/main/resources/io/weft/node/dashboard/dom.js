@@ -29,7 +29,7 @@ export function byId(id) {
 }
 
 /**
- * Updates an element's content in place, so that focus, selection and scrolling survive a refresh.
+ * Updates an element's content in place, so that focus, selection, scrolling and open details survive a refresh.
  * @param {string} id
  * @param {Child | Child[]} children
  */
@@ -52,6 +52,7 @@ function patch(target, source) {
     } else if (old.isEqualNode(next)) {
       return;
     } else if (old instanceof Element && next instanceof Element && old.tagName === next.tagName) {
+      if (old instanceof HTMLDetailsElement) next.toggleAttribute('open', old.open);
       for (const name of old.getAttributeNames()) if (!next.hasAttribute(name)) old.removeAttribute(name);
       for (const { name, value } of next.attributes) old.setAttribute(name, value);
       patch(old, next);
@@ -70,9 +71,16 @@ export function table(headings, rows, empty) {
   if (!rows.length) return el('p.empty', empty);
   return el('table', [
     el('thead', el('tr', headings.map(heading => el('th', heading, { scope: 'col' })))),
-    el('tbody', rows.map(row => el('tr', row.map(cell => el('td', cell))))),
+    el('tbody', rows.map(row => el('tr', row.map((cell, i) => el('td', el('div', cell), { 'data-heading': headings[i] ?? '' }))))),
   ]);
 }
+
+const TIME = new Intl.DateTimeFormat(undefined, {
+  month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
+});
+
+/** @param {string | number} time in ISO 8601, or in milliseconds since the epoch */
+export const timestamp = time => el('time.muted', TIME.format(new Date(time)), { title: new Date(time).toISOString() });
 
 /** @type {Record<string, string>} */
 const TONES = {

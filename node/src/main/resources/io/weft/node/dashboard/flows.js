@@ -1,5 +1,5 @@
 /** @import { Flow, State } from './state.js' */
-import { badge, el, render, table, tone } from './dom.js';
+import { badge, el, render, table, timestamp, tone } from './dom.js';
 import { count } from './format.js';
 
 const WIDTH = 640;
@@ -63,11 +63,11 @@ export function renderFlows(flows, search) {
   if (!flows) return;
   const { total, rows, gaps } = flows;
   const words = search.toLowerCase().split(/\s+/);
-  const shown = rows.filter(row => words.every(word => Object.values(row).join(' ').toLowerCase().includes(word)));
+  const shown = rows.filter(row => words.every(word => [row.network, row.from, row.to, row.port, row.verdict, row.policy].join(' ').toLowerCase().includes(word)));
   render('flow-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : 'which workloads talk to which');
   render('flow-gaps', gaps.map(gap => el('div.warning.warn', [el('b', 'incomplete'), gap])));
   render('flow-map', shown.length ? diagram(shown) : []);
-  const cells = shown.map(({ from, to, port, verdict, policies, reason }) =>
-    [`${from} → ${to}`, port, badge(verdict), [el('div', policies.join(', ')), el('div.muted', reason ?? '')]]);
-  render('flows', table(['Flow', 'Port', 'Verdict', 'Policy'], cells, total ? 'No flow matches the filter.' : 'No flows yet.'));
+  const cells = shown.map(({ from, to, port, verdict, policy, reason, lastSeenMillis }) =>
+    [`${from} → ${to}`, port, badge(verdict), [policy, el('div.muted', reason ?? '')], timestamp(lastSeenMillis)]);
+  render('flows', table(['Flow', 'Port', 'Verdict', 'Policy', 'Last seen'], cells, total ? 'No flow matches the filter.' : 'No flows yet.'));
 }

@@ -2,7 +2,9 @@
 import { badge, byId, render } from './dom.js';
 import { renderFlows } from './flows.js';
 import { renderLinks, renderMap } from './map.js';
-import { renderDns, renderEndpoints, renderEvents, renderHealth, renderNetworks, renderPolicies, renderServices, renderSummary } from './panels.js';
+import {
+  renderDns, renderEndpoints, renderEvents, renderHealth, renderIdentities, renderNetworks, renderPolicies, renderRoutes, renderServices, renderSummary,
+} from './panels.js';
 import { Throughput } from './throughput.js';
 
 const POLL_MILLIS = 2000;
@@ -21,19 +23,32 @@ function showMap() {
   if (latest) renderMap(latest.state, throughput.rates, hostSearch.value);
 }
 
+/**
+ * @param {string} notice why the data is stale, or empty
+ * @param {boolean} offline whether the page has stopped updating
+ */
+function showStale(notice, offline) {
+  render('stale', notice);
+  byId('stale').hidden = !notice;
+  document.body.classList.toggle('offline', offline);
+}
+
 /** @param {State} state */
 function show(state) {
   latest = { state, time: new Date() };
   throughput.sample(state);
-  byId('offline').hidden = true;
+  const { stale, ageSeconds } = state.status;
+  showStale(stale ? `No contact with a registry quorum for ${ageSeconds} s; showing this host's last known state.` : '', false);
   renderHealth(state.status);
   renderSummary(state, throughput.history);
   renderNetworks(state.subnets);
   renderPolicies(state.policy);
   renderFlows(state.flows, flowSearch.value);
-  renderServices(state.services);
+  renderServices(state);
   renderDns(state.dns);
-  renderEndpoints(state.endpoints);
+  renderRoutes(state);
+  renderIdentities(state.identities);
+  renderEndpoints(state, endpointSearch.value);
   renderEvents(state);
   showMap();
 }
@@ -43,8 +58,7 @@ function showOffline(error) {
   const age = latest ? ` The data below is from ${latest.time.toLocaleTimeString()}.` : '';
   document.title = 'Disconnected · Weft';
   render('health', badge('fail', 'Disconnected'));
-  render('offline', `No data from the agent (${error instanceof Error ? error.message : error}); retrying.${age}`);
-  byId('offline').hidden = false;
+  showStale(`No data from the agent (${error instanceof Error ? error.message : error}); retrying.${age}`, true);
 }
 
 /** The token from the URL. It moves to the browser's storage, so that a bookmark works and a screenshot shows none. */

@@ -13,7 +13,7 @@ const LOSSY_PERCENT = 10; // as in TunnelProblems.java
 const ZONES = {
   unreachable: { tone: 'bad', title: 'Unreachable', note: 'across a partition, or stopped' },
   down: { tone: 'bad', title: 'Tunnel down', note: 'gossip works, but traffic does not pass' },
-  degraded: { tone: 'warn', title: 'Degraded', note: 'suspected, or losing packets' },
+  degraded: { tone: 'warn', title: 'Degraded', note: 'suspected, partly reachable, or losing packets' },
   connecting: { tone: 'idle', title: 'Connecting', note: 'waiting for keys or the first probe' },
   indirect: { tone: 'good', title: 'Indirect', note: 'through a relay or over TLS' },
   up: { tone: 'good', title: 'Connected', note: '' },
@@ -26,7 +26,7 @@ const ZONES = {
  */
 function zoneOf({ state, tunnel }) {
   if (state === 'failed') return 'unreachable';
-  if (state === 'suspect') return 'degraded';
+  if (state !== 'alive') return 'degraded';
   if (!tunnel) return 'idle';
   if (tunnel.state !== 'up') return tunnel.state;
   if (tunnel.lossPercent >= LOSSY_PERCENT) return 'degraded';
@@ -156,7 +156,7 @@ export function renderMap({ hosts, status }, rates, filter) {
   const peers = hosts.filter(host => host !== self).sort((a, b) => compare(a.name, b.name));
   const compact = peers.length > MAX_CARDS;
   /** @param {Host} host */
-  const matches = host => `${host.name} ${host.address} ${host.role}`.toLowerCase().includes(filter.trim().toLowerCase());
+  const matches = host => `${host.name} ${host.address} ${host.role} ${host.id}`.toLowerCase().includes(filter.trim().toLowerCase());
   const groups = Object.entries(ZONES)
     .map(([name, zone]) => ({ ...zone, name, members: peers.filter(host => zoneOf(host) === name) }))
     .filter(group => group.members.length);

@@ -1,17 +1,38 @@
-/** @import { Service, State, Status, Subnet } from './state.js' */
+/** @import { Page, Service, State, Status, Subnet } from './state.js' */
 /** @import { Child } from './dom.js' */
-import { badge, el, render, table, tone } from './dom.js';
+import { badge, el, render, table, timestamp, tone } from './dom.js';
 import { NONE, bitRate, count, plural } from './format.js';
 
 const HEALTH = { ok: 'Healthy', warn: 'Needs attention', fail: 'Unhealthy' };
 const NEARLY_FULL = 0.9;
 const MAX_BACKENDS = 12;
-const TIME = new Intl.DateTimeFormat(undefined, {
-  month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
-});
+const MAX_LABELS = 3;
 
-/** @param {string} iso */
-const timestamp = iso => el('time.muted', TIME.format(new Date(iso)), { title: iso });
+/**
+ * Renders a table, and says in `#ID-count` if it is cut short.
+ * @template T
+ * @param {string} id
+ * @param {Page<T>} page
+ * @param {string[]} headings
+ * @param {(row: T) => (Child | Child[])[]} cells
+ * @param {string} empty
+ */
+function renderPage(id, { total, rows }, headings, cells, empty) {
+  render(`${id}-count`, rows.length < total ? `${count(total)} in total; showing ${rows.length}` : '');
+  render(id, table(headings, rows.map(cells), empty));
+}
+
+/**
+ * @param {State['hosts']} hosts
+ * @param {string} id
+ */
+const hostName = (hosts, id) => hosts.find(host => host.id === id)?.name ?? id.slice(0, 12);
+
+/** @param {string} text */
+const chip = text => el('span.chip', text);
+
+/** @param {Record<string, string>} selector */
+const chips = selector => Object.entries(selector).map(([key, value]) => chip(`${key}=${value}`));
 
 /** @param {Status} status */
 export function renderHealth({ cluster, name, driver, version, health, warnings }) {
@@ -41,7 +62,7 @@ function sparkline(values) {
  * @param {State} state
  * @param {number[]} throughput
  */
-export function renderSummary({ status, hosts, subnets, endpoints }, throughput) {
+export function renderSummary({ status, hosts, subnets, endpointCount }, throughput) {
   const { alive, quorum, tunnels } = status;
   const notUp = /** @type {const} */ (['down', 'degraded', 'connecting'])
     .filter(state => tunnels[state])
@@ -54,7 +75,7 @@ export function renderSummary({ status, hosts, subnets, endpoints }, throughput)
       tunnels.down ? 'fail' : notUp && 'warn'),
     stat('Quorum', quorum.available ? 'Available' : 'Lost', `${quorum.reachable} of ${plural(quorum.voters, 'voter')} reachable`,
       quorum.available ? 'ok' : 'fail'),
-    stat('Endpoints', count(endpoints.total), `in ${plural(new Set(subnets.map(subnet => subnet.network)).size, 'network')}`),
+    stat('Endpoints', count(endpointCount), `in ${plural(new Set(subnets.map(subnet => subnet.network)).size, 'network')}`),
     stat('Throughput', bitRate(throughput.at(-1)), ['sent and received here', sparkline(throughput)]),
   ]);
 }
@@ -80,16 +101,18 @@ export function renderNetworks(subnets) {
 export function renderPolicies({ mode, spoofed, policies, denials }) {
   const where = mode === 'host' ? 'filtering on the host' : 'filtering inside endpoints';
   render('enforcement', spoofed ? `${where} · ${plural(spoofed, 'spoofed frame')} dropped` : where);
-  const rows = policies.map(({ name, network, selector, rules, denied }) => [
-    el('b', name),
-    network,
-    el('span.chip', selector),
-    rules.map(rule => el('div', rule)),
-    denied === null ? NONE : badge(denied ? 'fail' : '', count(denied)),
-  ]);
-  render('policies', table(['Name', 'Network', 'Applies to', 'Allows', 'Denied'], rows, 'No policies: all traffic within a network is allowed.'));
+  renderPage('policies', policies, ['Name', 'Network', 'Applies to', 'Allows', 'Denied'], rules => {
+    const [{ name, network, select, denied }] = rules;
+    return [
+      el('b', name),
+      network,
+      chip(select),
+      rules.map(({ from, ports, to }) => el('div', [ports, from && `from ${from}`, to && `to ${to}`].filter(Boolean).join(' '))),
+      denied === null ? NONE : badge(Number(denied) ? 'fail' : '', denied),
+    ];
+  }, 'No policies: all traffic within a network is allowed.');
   const flows = (denials ?? []).map(flow => [
-    `${flow.from} → ${flow.to}`,
+    [`${flow.from} → ${flow.to} `, badge('denied')],
     flow.port,
     [el('div', flow.policies.join(', ')), el('div.muted', flow.reason ?? '')],
     timestamp(flow.time),
@@ -98,7 +121,7 @@ export function renderPolicies({ mode, spoofed, policies, denials }) {
   render('denials', table(['Denied on this host', 'Port', 'Policy', 'Last seen'], flows, none));
 }
 
-/** @param {Service['backends']} backends */
+/** @param {NonNullable<Service['backends']>} backends */
 function backendBadges(backends) {
   const shown = [...backends].sort((a, b) => Number(a.active) - Number(b.active)).slice(0, MAX_BACKENDS);
   const badges = shown.flatMap(({ name, state, weight, active }) => {
@@ -109,41 +132,71 @@ function backendBadges(backends) {
   return badges.length ? badges : badge('warn', 'no matching endpoint');
 }
 
-/** @param {State['services']} services */
-export function renderServices({ total, rows }) {
-  render('service-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : 'as seen from this host');
-  const cells = rows.map(({ name, network, ip, ip6, balancer, backends, groups = [] }) => [
+/** @param {State} state */
+export function renderServices({ services, hosts }) {
+  const headings = ['Name', 'Network', 'Addresses', 'Ports', 'Selects', 'Balancing', 'Backends'];
+  renderPage('services', services, headings, ({ name, network, ip, ip6, host, balancer, backends = [], groups = [] }) => [
     el('b', name),
     network,
     (ip6 ? [ip, ip6] : [ip]).map(address => el('div', el('code', address))),
-    [...balancer.ports.map(port => el('div', port)), ...balancer.publish.map(port => el('div.muted', `published ${port}`))],
-    Object.entries(balancer.selector).map(([key, value]) => el('span.chip', `${key}=${value}`)),
-    [
-      el('div', balancer.algorithm),
-      ...groups.map(({ value, share, percent }) =>
-        el('div', [`${balancer.split?.split('=')[0]}=${value} `, badge(share && !percent ? 'warn' : '', `${percent}%`)])),
-      el('div.muted', `check ${balancer.health}`),
-    ],
-    backendBadges(backends),
-  ]);
-  render('services', table(['Name', 'Network', 'Addresses', 'Ports', 'Selects', 'Balancing', 'Backends'], cells, 'No load-balanced services.'));
+    ...balancer ? [
+      [...balancer.ports.map(port => el('div', port)), ...balancer.publish.map(port => el('div.muted', `published ${port}`))],
+      chips(balancer.selector),
+      [
+        el('div', balancer.algorithm),
+        ...groups.map(({ value, share, percent }) =>
+          el('div', [`${balancer.split?.split('=')[0]}=${value} `, badge(share && !percent ? 'warn' : '', `${percent}%`)])),
+        el('div.muted', `check ${balancer.health}`),
+      ],
+      backendBadges(backends),
+    ] : [NONE, NONE, NONE, host ? `address held on ${hostName(hosts, host)}` : 'no endpoint holds the address'],
+  ], 'No services.');
 }
 
-/** @param {State['endpoints']} endpoints */
-export function renderEndpoints({ total, matched, rows }) {
-  const found = matched === total ? `${count(total)} in total` : `${count(matched)} of ${count(total)}`;
-  render('endpoint-count', rows.length < matched ? `${found}; showing the first ${rows.length}` : found);
-  const cells = rows.map(({ name, network, addresses, host, labels }) =>
-    [el('b', name), network, el('code', addresses.join(' ')), host, labels.map(label => el('span.chip', label))]);
-  render('endpoints', table(['Name', 'Network', 'Addresses', 'Host', 'Labels'], cells, total ? 'No endpoint matches the search.' : 'No endpoints yet.'));
+/**
+ * Shows a few labels, those that the search found or else the shortest, and folds the rest.
+ * @param {string[]} labels
+ * @param {string[]} words
+ */
+function labelChips(labels, words) {
+  /** @param {string} label */
+  const found = label => Number(words.some(word => label.toLowerCase().includes(word)));
+  const all = labels.toSorted((a, b) => found(b) - found(a) || a.length - b.length).map(chip);
+  const rest = all.splice(MAX_LABELS);
+  return rest.length ? [...all, el('details', [el('summary.muted', `${rest.length} more`), ...rest])] : all;
+}
+
+/**
+ * @param {State} state
+ * @param {string} search
+ */
+export function renderEndpoints({ endpointCount, endpoints: { total, rows } }, search) {
+  const found = total === endpointCount ? `${count(total)} in total` : `${count(total)} of ${count(endpointCount)}`;
+  render('endpoint-count', rows.length < total ? `${found}; showing the first ${rows.length}` : found);
+  const words = search.toLowerCase().match(/\S+/g) ?? [];
+  const cells = rows.map(({ id, name, network, addresses, host, labels }) =>
+    [el('b', name || NONE), el('code.muted', id), network, addresses.map(address => el('div', el('code', address))), host, labelChips(labels, words)]);
+  const empty = endpointCount ? 'No endpoint matches the search.' : 'No endpoints yet.';
+  render('endpoints', table(['Name', 'ID', 'Network', 'Addresses', 'Host', 'Labels'], cells, empty));
 }
 
 /** @param {State['dns']} dns */
-export function renderDns({ total, rows }) {
-  render('dns-count', rows.length < total ? `${count(total)} in total; showing ${rows.length}` : '');
-  const cells = rows.map(({ name, network, type, values }) =>
-    [el('b', name), network, type, values.map(value => el('span.chip', value))]);
-  render('dns', table(['Name', 'Network', 'Type', 'Values'], cells, 'No custom records or forwarded zones.'));
+export function renderDns(dns) {
+  renderPage('dns', dns, ['Name', 'Network', 'Type', 'Values'], ({ name, network, type, values }) =>
+    [el('b', name), network, type, values.map(chip)], 'No custom records or forwarded zones.');
+}
+
+/** @param {State} state */
+export function renderRoutes({ routes, hosts }) {
+  renderPage('routes', routes, ['Subnet', 'Network', 'Type', 'Host', 'State'], ({ subnet, network, type, host, state }) =>
+    [el('code', subnet), network, type, hostName(hosts, host), badge(state)], 'No routes.');
+}
+
+/** @param {State['identities']} identities */
+export function renderIdentities(identities) {
+  renderPage('identities', identities, ['SPIFFE ID', 'Network', 'Selects', 'Hosts'], ({ spiffeId, network, selector, hosts, lapsedHosts }) =>
+    [el('b', spiffeId), network, chips(selector), hosts.map(host => (lapsedHosts.includes(host) ? badge('warn', `${host} (lapsed)`) : chip(host)))],
+  'No workload identities.');
 }
 
 /** @param {State} state */

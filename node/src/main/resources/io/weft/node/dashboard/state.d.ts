@@ -6,12 +6,21 @@ export interface State {
   status: Status;
   hosts: Host[];
   subnets: Subnet[];
-  endpoints: { total: number; matched: number; rows: Endpoint[] };
-  policy: { mode: 'host' | 'endpoint'; spoofed: number; policies: Policy[]; denials: Denial[] | null };
-  flows: { total: number; rows: Flow[]; gaps: string[] } | null;
-  services: { total: number; rows: Service[] };
-  dns: { total: number; rows: { network: string; name: string; type: string; values: string[] }[] };
+  endpointCount: number;
+  /** Those that match the search. */
+  endpoints: Page<Endpoint>;
+  policy: { mode: 'host' | 'endpoint'; spoofed: number; policies: Page<[Rule, ...Rule[]]>; denials: Denial[] | null };
+  flows: (Page<Flow> & { gaps: string[] }) | null;
+  services: Page<Service>;
+  dns: Page<{ network: string; name: string; type: string; values: string[] }>;
+  routes: Page<{ network: string; subnet: string; type: string; host: string; state: string }>;
+  identities: Page<{ spiffeId: string; network: string; selector: Record<string, string>; hosts: string[]; lapsedHosts: string[] }>;
   events: { time: string; type: string; subject: string; cause: string; failure: boolean }[];
+}
+
+export interface Page<T> {
+  total: number;
+  rows: T[];
 }
 
 export interface Status {
@@ -21,6 +30,8 @@ export interface Status {
   version: string;
   driver: string;
   alive: number;
+  stale: boolean;
+  ageSeconds: number;
   health: 'ok' | 'warn' | 'fail';
   quorum: { available: boolean; voters: number; reachable: number };
   tunnels: { total: number; up: number; degraded: number; connecting: number; down: number };
@@ -31,7 +42,7 @@ export interface Host {
   id: string;
   name: string;
   address: string;
-  state: 'alive' | 'suspect' | 'failed';
+  state: 'alive' | 'degraded' | 'suspect' | 'failed';
   role: 'leader' | 'voter' | '';
   endpoints: number;
   tunnel: Tunnel | null;
@@ -61,6 +72,7 @@ export interface Subnet {
 }
 
 export interface Endpoint {
+  id: string;
   name: string;
   network: string;
   addresses: string[];
@@ -73,17 +85,20 @@ export interface Service {
   network: string;
   ip: string;
   ip6?: string;
-  balancer: { selector: Record<string, string>; ports: string[]; publish: string[]; algorithm: string; health: string; split?: string };
+  host: string | null;
+  balancer?: { selector: Record<string, string>; ports: string[]; publish: string[]; algorithm: string; health: string; split?: string };
   groups?: { value: string; share: number; percent: number }[];
-  backends: { name: string; state: string; weight: number; active: boolean }[];
+  backends?: { name: string; state: string; weight: number; active: boolean }[];
 }
 
-export interface Policy {
+export interface Rule {
   name: string;
   network: string;
-  selector: string;
-  rules: string[];
-  denied: number | null;
+  select: string;
+  from: string | null;
+  ports: string | null;
+  to: string | null;
+  denied: string | null;
 }
 
 export interface Flow {
@@ -92,8 +107,9 @@ export interface Flow {
   to: string;
   port: string;
   verdict: string;
-  policies: string[];
+  policy: string;
   reason: string | null;
+  lastSeenMillis: number;
 }
 
 export interface Denial {

@@ -13,6 +13,10 @@ import org.junit.jupiter.api.Test;
 class DashboardPageTest {
   private static final String MARKUP = "\"><i id=markup>&amp;</i>";
   private static final String BACKGROUND = "getComputedStyle(document.body).backgroundColor";
+  private static final String OVERFLOWING =
+      "[...document.querySelectorAll('html, .scroll')].filter(e => e.scrollWidth > e.clientWidth).map(e => e.id || e.tagName).join()";
+  private static final String NOTICE_ON_TOP =
+      "scrollY > innerHeight && document.elementFromPoint(innerWidth / 2, 20).id";
 
   @Test
   void twoHundredHostsFitOneScreenAndALostAgentIsNotShownAsLive() throws IOException {
@@ -36,8 +40,8 @@ class DashboardPageTest {
         assertThat(browser.count("#markup")).isZero();
         assertThat(
                 browser.texts(
-                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #flows, #flow-gaps, #services, #dns, #endpoints, #events"))
-            .hasSize(12)
+                    "#identity, #warnings, #hosts, #networks, #policies, #denials, #flows, #flow-gaps, #services, #dns, #routes, #identities, #endpoints, #events"))
+            .hasSize(14)
             .allMatch(text -> text.contains(MARKUP));
 
         assertThat(browser.count("#flow-map .flow")).isEqualTo(4);
@@ -56,9 +60,23 @@ class DashboardPageTest {
             .singleElement()
             .asString()
             .contains("10.0.0.42:7940", "1 ms");
+
+        browser.width(390);
+        browser.click("#endpoints summary");
+        browser.fill("#endpoint-search", "env");
+        browser.await("#endpoints tr:last-child .chip:first-child", "env=prod");
+        assertThat(browser.count("#endpoints details[open]")).as("after a refresh").isOne();
+        browser.screenshot("200-phone");
+        assertThat(browser.evaluate(OVERFLOWING)).isEmpty();
+        browser.fill("#endpoint-search", LargeCluster.STALE);
+        browser.await("#stale", "No contact with a registry quorum for 42 s");
+        assertThat(browser.evaluate(NOTICE_ON_TOP)).isEqualTo("stale");
         assertThat(browser.errors()).isEmpty();
       }
       browser.await("#health", "Disconnected");
+      browser.evaluate("scrollTo(0, document.body.scrollHeight)");
+      assertThat(browser.evaluate(NOTICE_ON_TOP)).isEqualTo("stale");
+      browser.screenshot("200-offline");
     }
   }
 }

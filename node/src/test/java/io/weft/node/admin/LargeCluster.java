@@ -6,7 +6,9 @@ import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.BalancerView;
 import io.weft.node.api.view.DnsRecordView;
 import io.weft.node.api.view.FlowView;
+import io.weft.node.api.view.IdentityView;
 import io.weft.node.api.view.QuorumView;
+import io.weft.node.api.view.RouteView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.SplitGroupView;
 import io.weft.node.api.view.StatusView;
@@ -15,14 +17,16 @@ import io.weft.node.api.view.TunnelView;
 import io.weft.node.api.view.WarningView;
 import io.weft.node.dashboard.DashboardState;
 import io.weft.node.dashboard.DashboardState.EndpointRow;
-import io.weft.node.dashboard.DashboardState.Endpoints;
 import io.weft.node.dashboard.DashboardState.EventRow;
 import io.weft.node.dashboard.DashboardState.HostRow;
+import io.weft.node.dashboard.DashboardState.Page;
 import io.weft.node.dashboard.DashboardState.Policies;
-import io.weft.node.dashboard.DashboardState.PolicyRow;
+import io.weft.node.table.PolicyRow;
 import io.weft.overlay.health.AddressUse;
 import io.weft.overlay.labels.DiscoveryQuery;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +37,9 @@ import java.util.stream.IntStream;
 record LargeCluster(int hosts, String userText) implements AdminContent {
   static final String TOKEN = "secret";
   static final int CUT_OFF = 30;
+
+  /** The search that makes the host report a stale replica. */
+  static final String STALE = "stale";
 
   @Override
   public Optional<String> notReady() {
@@ -74,23 +81,34 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             new TunnelCountsView(hosts - 1, alive - 4, 3, 0, CUT_OFF),
             "warnings",
             List.of(new WarningView("hosts-unreachable", "warn", userText, userText)));
+    Map<String, Object> withAge = new HashMap<>(status);
+    withAge.putAll(Map.of("stale", search.equals(STALE), "ageSeconds", 42));
     return new DashboardState(
         millis,
-        view(status, StatusView.class),
+        view(withAge, StatusView.class),
         IntStream.rangeClosed(1, hosts).mapToObj(n -> host(n, millis)).toList(),
         List.of(
             new AddressUse(userText, "10.32.0.0/20", 3_800, 294, 256, 40),
             new AddressUse("blue", "fd00::/64", 9, 0x1p64, 0x1p16, 65_000)),
-        new Endpoints(
-            3_800,
-            1,
-            List.of(
-                new EndpointRow(
-                    userText, "blue", List.of("10.32.0.1"), userText, List.of(userText)))),
+        3_800,
+        page(
+            new EndpointRow(
+                "f00d", userText, "blue", List.of("10.32.0.1"), userText, List.of(userText)),
+            new EndpointRow(
+                "0123456789ab",
+                "shop-payment-gateway-canary-12",
+                "shop_default",
+                List.of("10.32.0.2", "fd00:1234:5678:9abc:def0:1234:5678:9abc"),
+                "ip-10-0-0-42.eu-central-1.compute.internal",
+                List.of(
+                    "app=web",
+                    "tier=front",
+                    "env=prod",
+                    "com.docker.compose.project.config_files=/srv/shop/compose.yaml"))),
         new Policies(
             "host",
             0,
-            List.of(new PolicyRow(userText, "blue", userText, List.of(userText), 7L)),
+            page(List.of(new PolicyRow(userText, "blue", userText, userText, "all", null, "7"))),
             List.of(
                 new FlowView(
                     1,
@@ -110,31 +128,40 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
             4,
             List.of(
                 new DashboardState.FlowRow(
-                    "shop", "shop/web", "shop/api", "tcp/80", "allowed", List.of("api"), null),
+                    "shop", "shop/web", "shop/api", "tcp/80", "allowed", "api", null, millis),
                 new DashboardState.FlowRow(
-                    "shop", "shop/api", "shop/db", "tcp/5432", "allowed", List.of(), null),
+                    "shop", "shop/api", "shop/db", "tcp/5432", "allowed", "", null, millis),
                 new DashboardState.FlowRow(
                     "shop",
                     "shop/web",
                     "shop/db",
                     "tcp/5432",
                     "would-deny",
-                    List.of("db"),
-                    "no rule lists this port"),
+                    "db",
+                    "no rule lists this port",
+                    millis),
                 new DashboardState.FlowRow(
-                    "shop", userText, "shop/api", "tcp/22", "denied", List.of(userText), userText)),
+                    "shop", userText, "shop/api", "tcp/22", "denied", userText, userText, millis)),
             List.of(userText)),
         services(),
-        new DashboardState.Dns(
-            2,
-            List.of(
-                new DnsRecordView("1", "shop", "*.apps.example", "CNAME", List.of(userText)),
-                new DnsRecordView(
-                    "2",
-                    "shop",
-                    "corp.example",
-                    "FORWARD",
-                    List.of("192.0.2.53", "192.0.2.54:5353")))),
+        page(
+            new DnsRecordView("1", "shop", "*.apps.example", "CNAME", List.of(userText)),
+            new DnsRecordView(
+                "2", "shop", "corp.example", "FORWARD", List.of("192.0.2.53", "192.0.2.54:5353"))),
+        page(
+            new RouteView(
+                userText, "192.168.10.0/24", "advertised", "2", "", "active", 1, true, null)),
+        page(
+            new IdentityView(
+                "web",
+                "spiffe://shop/web",
+                "shop",
+                new TreeMap<>(Map.of("app", userText)),
+                List.of("gone"),
+                new TreeMap<>(),
+                List.of("gone"),
+                1,
+                null)),
         List.of(new EventRow(Instant.EPOCH.toString(), "user-event", userText, userText, false)));
   }
 
@@ -166,7 +193,7 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
         failed || n == 1 ? null : view(tunnel, TunnelView.class));
   }
 
-  private DashboardState.Services services() {
+  private Page<ServiceView> services() {
     BalancerView balancer =
         new BalancerView(
             new TreeMap<>(Map.of("app", "web")),
@@ -196,21 +223,28 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                         n > 2,
                         null))
             .toList();
-    return new DashboardState.Services(
-        2,
-        List.of(
-            new ServiceView("api", "blue", "10.32.15.253", null, null, balancer, List.of(), null),
-            new ServiceView(
-                "web",
-                "blue",
-                "10.32.15.254",
-                null,
-                "fd00::ff7f",
-                balancer,
-                backends,
-                List.of(
-                    new SplitGroupView("canary", 10, 0, List.of()),
-                    new SplitGroupView("stable", 90, 100, List.of())))));
+    return page(
+        new ServiceView("api", "blue", "10.32.15.253", null, null, balancer, List.of(), null),
+        new ServiceView(
+            "web",
+            "blue",
+            "10.32.15.254",
+            null,
+            "fd00::ff7f",
+            balancer,
+            backends,
+            List.of(
+                new SplitGroupView("canary", 10, 0, List.of()),
+                new SplitGroupView("stable", 90, 100, List.of()))));
+  }
+
+  @SafeVarargs
+  private static <T> Page<T> page(T... rows) {
+    List<T> all = new ArrayList<>();
+    for (T row : rows) {
+      all.add(row);
+    }
+    return Page.of(all, row -> row);
   }
 
   private static <T> T view(Map<String, Object> fields, Class<T> type) {

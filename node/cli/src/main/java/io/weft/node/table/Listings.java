@@ -39,6 +39,10 @@ public final class Listings {
     return millis < 0 ? "-" : String.format(Locale.ROOT, "%.2f ms", millis);
   }
 
+  public static String state(MemberView m) {
+    return m.degraded() != null && m.state().equals("alive") ? "degraded" : m.state();
+  }
+
   public static String members(MembersView members) {
     Table table =
         new Table("ID", "NAME", "ADDRESS", "STATE", "INCARNATION", "RTT", "ROLE", "LABELS");
@@ -47,7 +51,7 @@ public final class Listings {
           shortId(m.id()),
           m.name(),
           m.address(),
-          m.degraded() != null && m.state().equals("alive") ? "degraded" : m.state(),
+          state(m),
           m.incarnation(),
           rtt(m.rttMillis()),
           m.role(),

@@ -61,7 +61,7 @@ public final class EndpointResource {
   public EndpointsView listEndpoints() {
     FreshnessView freshness = calls.freshness(true);
     return new EndpointsView(
-        calls.endpoints(EndpointViews::endpoints), freshness.stale(), freshness.ageSeconds());
+        calls.endpoints(EndpointViews::endpoints).get(), freshness.stale(), freshness.ageSeconds());
   }
 
   @Route(
@@ -222,7 +222,7 @@ public final class EndpointResource {
                 () ->
                     notFound(
                         "network '%s' is not exposed on this host; see 'weft endpoints'"
-                            .formatted(network)));
+                            .formatted(calls.network(network).name())));
     return calls
         .<Boolean>ask(
             reply ->

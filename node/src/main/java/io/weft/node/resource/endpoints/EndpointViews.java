@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.view.EndpointView;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.BandwidthOptions;
@@ -20,42 +21,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts endpoints to their API form. */
 public final class EndpointViews {
   private EndpointViews() {}
 
-  public static List<EndpointView> endpoints(EndpointQueries core) {
-    List<EndpointView> views = new ArrayList<>();
+  /** Takes a snapshot on the control thread. The result builds the list, on any thread. */
+  static Supplier<List<EndpointView>> endpoints(EndpointQueries core) {
     Map<String, LocalEndpoint> local = new HashMap<>();
     core.localEndpoints().forEach(e -> local.put(e.record().id(), e));
+    Map<String, Network> networks = new HashMap<>();
+    core.registry().networks().forEach(network -> networks.put(network.id(), network));
     NodeId self = core.self().id();
-    core.liveEndpoints()
-        .forEach(
-            (host, records) ->
-                records.stream()
-                    .filter(r -> r.gateway() == null)
-                    .forEach(
-                        r ->
-                            views.add(
-                                view(
-                                    r,
-                                    core.registry(),
-                                    r.networkId(),
-                                    host,
-                                    host.equals(self) ? local.get(r.id()) : null))));
-    views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
-    return views;
+    ClusterEndpoints live = core.liveEndpointSnapshot();
+    return () -> {
+      List<EndpointView> views = new ArrayList<>();
+      for (var host : live.byHost().entrySet()) {
+        for (EndpointRecord r : host.getValue().values()) {
+          if (r.gateway() == null) {
+            LocalEndpoint own = host.getKey().equals(self) ? local.get(r.id()) : null;
+            var network = Optional.ofNullable(networks.get(r.networkId()));
+            views.add(view(r, network, r.networkId(), host.getKey(), own));
+          }
+        }
+      }
+      views.sort(Comparator.comparing(EndpointView::network).thenComparing(EndpointView::ip));
+      return views;
+    };
   }
 
   private static EndpointView view(
       EndpointRecord r,
-      RegistryView registry,
+      Optional<Network> network,
       String unknownNetwork,
       NodeId host,
       @Nullable LocalEndpoint local) {
-    Optional<Network> network = registry.networkById(r.networkId());
     Map<String, String> limits =
         BandwidthOptions.of(WeftLabels.bandwidth(r.labels(), network)).texts();
     String ip = "";
@@ -88,7 +90,7 @@ public final class EndpointViews {
   }
 
   static EndpointView view(LocalEndpoint e, RegistryView registry, NodeId host) {
-    return view(e.record(), registry, e.networkName(), host, e);
+    return view(e.record(), registry.networkById(e.record().networkId()), e.networkName(), host, e);
   }
 
   /** Its own host also shows the labels that it keeps from gossip. */
