@@ -8,10 +8,12 @@ import io.weft.node.http.Router;
 import io.weft.overlay.agent.control.HostEvent;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
 import io.weft.vxlan.attach.RouteLimit;
 import io.weft.vxlan.desired.LocalPort;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -59,6 +61,11 @@ public interface RuntimeAdapter extends AutoCloseable {
   /** Whether the runtime is running and should have this network, but does not yet. */
   default boolean lacks(WeftConfig settings, String network) {
     return false;
+  }
+
+  /** The host's IDs for the root of the runtime's containers, if it remaps their users. */
+  default Optional<FileOwner> remappedRoot() {
+    return Optional.empty();
   }
 
   /** Called when the host has left the cluster or was revoked. */

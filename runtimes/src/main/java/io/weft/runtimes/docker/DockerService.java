@@ -70,7 +70,7 @@ public final class DockerService implements AutoCloseable {
 
   private final ControlPlane control;
   private final DnsService dns;
-  private final Engine engine;
+  final Engine engine;
   private final Bindings bindings;
   private final NetworkController networks;
   private final IpamDriver ipam;

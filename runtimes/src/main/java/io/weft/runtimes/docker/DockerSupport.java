@@ -9,6 +9,7 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.config.WeftConfig;
+import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
 import io.weft.overlay.request.Reply;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.engine.Engine;
@@ -145,6 +146,11 @@ public final class DockerSupport implements RuntimeAdapter {
     return running == null
         ? CompletableFuture.completedFuture(network)
         : running.flush().thenApply(_ -> network);
+  }
+
+  @Override
+  public Optional<FileOwner> remappedRoot() {
+    return Optional.ofNullable(service).flatMap(running -> running.engine.remappedRoot());
   }
 
   @Override

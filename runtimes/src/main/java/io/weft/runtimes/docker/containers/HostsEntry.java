@@ -13,6 +13,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
@@ -61,7 +62,7 @@ record HostsEntry(Path file, String line) {
     if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
       throw new IOException(file + " is not a regular file");
     }
-    try (FileChannel channel = FileChannel.open(file, READ, WRITE, NOFOLLOW_LINKS)) {
+    try (FileChannel channel = open()) {
       byte[] before = Channels.newInputStream(channel).readNBytes(MAX_FILE_BYTES + 1);
       if (before.length > MAX_FILE_BYTES) {
         throw new IOException("the file is larger than 1 MiB");
@@ -72,6 +73,20 @@ record HostsEntry(Path file, String line) {
         Channels.newOutputStream(channel.position(start)).write(after, start, after.length - start);
         channel.truncate(after.length);
       }
+    }
+  }
+
+  /**
+   * Under userns-remap, the file belongs to the container's root. The agent has CAP_CHOWN but not
+   * CAP_DAC_OVERRIDE, so it owns the file while it opens it.
+   */
+  private FileChannel open() throws IOException {
+    UserPrincipal owner = Files.getOwner(file);
+    Files.setOwner(file, Files.getOwner(Path.of("/proc/self")));
+    try {
+      return FileChannel.open(file, READ, WRITE, NOFOLLOW_LINKS);
+    } finally {
+      Files.setOwner(file, owner);
     }
   }
 }

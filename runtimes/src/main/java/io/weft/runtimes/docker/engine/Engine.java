@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.HttpExchange;
+import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -269,8 +270,7 @@ public final class Engine {
     String relative = "/containers/" + containerId;
     try {
       EngineProcess process = locator.locate();
-      String root = process.setting("data-root").findFirst().orElse("/var/lib/docker");
-      Path directory = process.path(root + relative);
+      Path directory = process.path(process.dataRoot() + relative);
       if (Files.isDirectory(directory)) {
         return directory;
       }
@@ -284,6 +284,17 @@ public final class Engine {
       dataRoot = get("/info", TIMEOUT_MILLIS).path("DockerRootDir").asText();
     }
     return Path.of(dataRoot + relative);
+  }
+
+  /** The host's IDs for containers' root under userns-remap; empty without it, or if unknown. */
+  public Optional<FileOwner> remappedRoot() {
+    try {
+      return mayBeRunning()
+          ? locator.locate().remappedDirectory().map(ids -> FileOwner.parse(ids.replace('.', ':')))
+          : Optional.empty();
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
   /** The servers of containers without {@code --dns}; empty for the host's. */

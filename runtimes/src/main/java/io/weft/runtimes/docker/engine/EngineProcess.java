@@ -2,10 +2,12 @@ package io.weft.runtimes.docker.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.process.ProcessArguments;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,6 +59,32 @@ record EngineProcess(Path directory, List<String> words) {
     Stream<JsonNode> values =
         value.isTextual() || value.isBoolean() ? Stream.of(value) : value.valueStream();
     return Stream.concat(flags(name), values.map(JsonNode::asText));
+  }
+
+  /** The engine's data directory. */
+  String dataRoot() throws IOException {
+    return configuredRoot() + remappedDirectory().map(name -> "/" + name).orElse("");
+  }
+
+  private String configuredRoot() throws IOException {
+    return setting("data-root").findFirst().orElse("/var/lib/docker");
+  }
+
+  /**
+   * The subdirectory UID.GID that holds the data under userns-remap. Those of earlier mappings
+   * remain, but each start modifies only the current one.
+   */
+  Optional<String> remappedDirectory() throws IOException {
+    if (setting("userns-remap").allMatch(String::isEmpty)) {
+      return Optional.empty();
+    }
+    try (Stream<Path> entries = Files.list(path(configuredRoot()))) {
+      return entries
+          .map(Path::toFile)
+          .filter(entry -> entry.getName().matches("[0-9]{1,9}\\.[0-9]{1,9}"))
+          .max(Comparator.comparingLong(File::lastModified))
+          .map(File::getName);
+    }
   }
 
   /** A boolean setting, if it is given. A flag without a value is followed by another word. */

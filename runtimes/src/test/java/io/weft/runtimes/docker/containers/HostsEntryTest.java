@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.weft.runtimes.docker.engine.Engine;
+import io.weft.testing.Prerequisite;
+import io.weft.testing.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +40,39 @@ final class HostsEntryTest {
     assertThatIOException().isThrownBy(entry(link)::addIfMissing).withMessageContaining("regular");
     Path huge = write("#".repeat(HostsEntry.MAX_FILE_BYTES + 1));
     assertThatIOException().isThrownBy(entry(huge)::addIfMissing).withMessageContaining("1 MiB");
+  }
+
+  /** Under systemd, root has neither CAP_FOWNER nor CAP_DAC_OVERRIDE. */
+  @Test
+  @Tag("ci")
+  void editsTheFileOfARemappedRoot() throws Exception {
+    Path file = write("::ffff:" + LINE);
+    Prerequisite.NETNS.require(Files.getAttribute(file, "unix:uid").equals(0), "needs root");
+    Files.setAttribute(file, "unix:uid", 200_000);
+    Process process =
+        Programs.command(
+                "setpriv",
+                "--bounding-set=-all,+chown",
+                "--inh-caps=-all",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Unmapping.class.getName(),
+                file.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
+    assertThat(process.waitFor()).as(output).isZero();
+    assertThat(file).hasContent(LINE);
+    assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(200_000);
+  }
+
+  static final class Unmapping {
+    private Unmapping() {}
+
+    public static void main(String[] args) throws IOException {
+      entry(Path.of(args[0])).unmap();
+    }
   }
 
   private Path write(String text) throws IOException {
