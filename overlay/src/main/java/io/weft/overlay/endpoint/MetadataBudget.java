@@ -184,6 +184,14 @@ public final class MetadataBudget {
     }
   }
 
+  /** The aliases that {@link #fit} leaves out. */
+  public static List<String> droppedAliases(Metadata full) {
+    List<String> dropped = new ArrayList<>(full.aliases());
+    dropped.removeAll(aliases(full));
+    dropped.removeAll(List.of(full.name(), ""));
+    return dropped;
+  }
+
   private static List<String> aliases(Metadata full) {
     List<String> aliases = new ArrayList<>();
     int left = MAX_ALIAS_BYTES;

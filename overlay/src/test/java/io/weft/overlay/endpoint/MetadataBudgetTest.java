@@ -120,6 +120,8 @@ class MetadataBudgetTest {
         .containsEntry("app", "db")
         .doesNotContainKey("org.opencontainers.image.vendor");
     assertThat(fit.aliases()).containsExactly("sql");
+    var named = new Metadata("db", new TreeMap<>(), List.of("db", "sql", "_x"), List.of());
+    assertThat(MetadataBudget.droppedAliases(named)).containsExactly("_x");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
+import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ public final class ContainerController {
   private final Sandboxes sandboxes;
 
   private final Map<Owner, String> failing = new ConcurrentHashMap<>();
+  private final Map<Owner, List<String>> droppedAliases = new ConcurrentHashMap<>();
 
   /**
    * The inputs of each joined container's record. A pass skips a container whose inputs are
@@ -72,7 +74,7 @@ public final class ContainerController {
         new HashSet<>(containers.owners()); // read first, so that no new endpoint counts
     List<LocalEndpoint> local = control.ownedBy(Owner.Kind.DOCKER);
     local.forEach(endpoint -> gone.remove(endpoint.owner()));
-    Stream.of(containers.owners(), failing.keySet(), published.keySet())
+    Stream.of(containers.owners(), failing.keySet(), droppedAliases.keySet(), published.keySet())
         .forEach(owners -> owners.removeAll(gone));
     MetadataBudget.Share labelBudget = control.endpoints(LifecycleView::labelBudget);
     Map<String, Container> byEndpoint = table.byEndpoint();
@@ -92,8 +94,16 @@ public final class ContainerController {
     return settled;
   }
 
-  /** Reports the first endpoint failure. Thread-safe. */
+  /** Reports dropped aliases, and the first endpoint failure. Thread-safe. */
   public void problems(Consumer<Problem> report) {
+    List<String> dropped = droppedAliases.values().stream().flatMap(List::stream).toList();
+    if (!dropped.isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "docker-aliases-dropped",
+              "Weft's DNS and certificates lack the aliases " + ClusterProblems.names(dropped),
+              "give a container at most 64 aliases, about 2 KB in total, of letters, digits, '.', '_' and '-'"));
+    }
     failing.values().stream()
         .sorted()
         .findFirst()
@@ -108,9 +118,13 @@ public final class ContainerController {
 
   private boolean advance(Owner owner, String name) {
     try {
-      boolean joined = sandboxes.advance(owner, "").stage() == Stage.JOINED;
+      LocalEndpoint endpoint = sandboxes.advance(owner, "");
       failing.remove(owner);
-      return joined;
+      Containers.Description full = containers.cached(owner);
+      if (full != null) {
+        droppedAliases.put(owner, MetadataBudget.droppedAliases(full.metadata()));
+      }
+      return endpoint.stage() == Stage.JOINED;
     } catch (ApiException | IllegalStateException e) {
       boolean released =
           e instanceof ApiException refusal && refusal.kind() == ErrorKind.NOT_FOUND_OR_FALSE;
