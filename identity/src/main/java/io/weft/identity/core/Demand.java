@@ -1,6 +1,10 @@
 package io.weft.identity.core;
 
 import io.weft.overlay.endpoint.LocalEndpoint;
+import io.weft.overlay.endpoint.Metadata;
+import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
@@ -10,7 +14,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -27,11 +30,9 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
    * One identity that this host may hold.
    *
    * @param used whether it has files or selects an endpoint
-   * @param containerNames what to request
-   * @param names what the certificate must then have
+   * @param dns what to request, and what the certificate must then have
    */
-  record Need(
-      WorkloadIdentity identity, boolean used, List<String> containerNames, Set<String> names) {}
+  record Need(WorkloadIdentity identity, boolean used, DnsNames dns) {}
 
   /**
    * One endpoint.
@@ -40,8 +41,22 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
    * @param withheld those that select it, but do not name this host
    */
   record Claim(LocalEndpoint endpoint, List<String> identities, List<String> withheld) {
+    /**
+     * Whether its runtime has yet to supply its labels. Docker starts containers before its API
+     * does, and names them together with their labels.
+     */
+    boolean awaitsLabels() {
+      EndpointRecord record = endpoint.record();
+      return record.labels().containsKey(PolicyLabels.UNKNOWN)
+          || (endpoint.owner().isEngine()
+              && record.name().equals(Metadata.anonymous(record.id()).name()));
+    }
+
     /** The message if it has no identity. */
     String reason() {
+      if (awaitsLabels()) {
+        return "the runtime has not supplied this container's labels yet; try again";
+      }
       return withheld.isEmpty()
           ? "no identity selects this container's labels; see 'weft identity ls'"
           : "identity %s does not name this host; add it with 'weft identity create --replace'"
@@ -84,13 +99,15 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
         (name, ofContainers) -> {
           WorkloadIdentity identity = Objects.requireNonNull(registry.identities().get(name));
           boolean used = identity.files() != null || !ofContainers.isEmpty();
-          List<String> claimable =
-              DnsNames.claimable(registry.grant(self).orElseThrow(), ofContainers);
-          Set<String> names =
-              used
-                  ? DnsNames.of(identity, registry.identities().values(), services, claimable)
-                  : Set.of();
-          permitted.put(name, new Need(identity, used, claimable, names));
+          DnsNames dns =
+              new DnsNames(
+                  identity,
+                  used ? registry.identities().values() : List.of(),
+                  used ? services : List.of(),
+                  registry.grant(self).orElseThrow(),
+                  DnsNames.byPriority(ofContainers),
+                  registry.supports(Capability.LARGE_CERTIFICATES));
+          permitted.put(name, new Need(identity, used, dns));
         });
     return new Demand(permitted, claims);
   }

@@ -32,9 +32,15 @@ public record Grants(
    * One endpoint's entitlement.
    *
    * @param identities keys of {@link Grants#svids}, sorted
-   * @param pending whether it is entitled to a further SVID, which this host does not have yet
+   * @param entitled those, and the identities whose SVID this host does not have yet
+   * @param pending whether it may get a further SVID without any change by the user
    * @param reason why it has no SVID, and the remedy
    */
   public record Endpoint(
-      String netns, MacAddress mac, List<String> identities, boolean pending, String reason) {}
+      String netns,
+      MacAddress mac,
+      List<String> identities,
+      List<String> entitled,
+      boolean pending,
+      String reason) {}
 }

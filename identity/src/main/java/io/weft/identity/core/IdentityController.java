@@ -156,7 +156,7 @@ public final class IdentityController implements Controller {
         new Inputs(
             view.identities(),
             parts.endpoints().published(),
-            List.of(services, view.workloadRoots(), view.host(context.self)));
+            List.of(services, view.workloadRoots(), view.host(context.self), view.featureLevel()));
     if (now.sameAs(inputs)) {
       return false;
     }
@@ -199,7 +199,7 @@ public final class IdentityController implements Controller {
             && (held == null
                 || bundle.renewalMillis(held) <= nowMillis
                 || !held.hasLifetime(need.identity().lifetimeMillis())
-                || !held.names().equals(need.names()));
+                || !held.names().equals(need.dns().names));
     if (renewal.review(due)
         && !bundle.roots().isEmpty()
         && renewals.values().stream().filter(other -> other.requesting).count() < MAX_IN_FLIGHT) {
@@ -229,7 +229,7 @@ public final class IdentityController implements Controller {
         SignRequest.newBuilder()
             .setIdentity(need.identity().name())
             .setPublicKey(ByteString.copyFrom(keys.getPublic().getEncoded()))
-            .addAllContainerNames(need.containerNames())
+            .addAllContainerNames(need.dns().containerNames)
             .build()
             .toByteArray();
     Consumer<String> finish =
@@ -318,7 +318,8 @@ public final class IdentityController implements Controller {
         endpoint.netns(),
         endpoint.record().mac(),
         served,
-        served.size() < claim.identities().size(),
+        claim.identities(),
+        served.size() < claim.identities().size() || claim.awaitsLabels(),
         claim.identities().isEmpty()
             ? claim.reason()
             : "this host has no certificate for the identity yet; see 'weft status'");
@@ -331,7 +332,7 @@ public final class IdentityController implements Controller {
     return held != null
         && renewal.isImminent()
         && !held.names()
-            .containsAll(Objects.requireNonNull(demand.permitted().get(identity)).names());
+            .containsAll(Objects.requireNonNull(demand.permitted().get(identity)).dns().names);
   }
 
   /** The latest decision; empty before the first. */
@@ -345,6 +346,9 @@ public final class IdentityController implements Controller {
         .flatMap(e -> e.getValue().failure().map(cause -> problem(e.getKey(), cause)).stream())
         .max(Comparator.comparing(Problem::severity))
         .ifPresent(report);
+    for (DnsNames.Omission omission : DnsNames.Omission.values()) {
+      reportOmitted(omission, report);
+    }
     List<String> lacking =
         demand.endpoints().stream()
             .flatMap(
@@ -360,6 +364,26 @@ public final class IdentityController implements Controller {
                   + ClusterProblems.names(lacking)
                   + ": the identity selects the container, but does not name this host, or names an earlier host of its name",
               "add this host with 'weft identity create --replace' on an admin, or take the earlier host's place with 'weft up --replace'"));
+    }
+  }
+
+  private void reportOmitted(DnsNames.Omission omission, Consumer<Problem> report) {
+    List<String> names =
+        demand.permitted().values().stream()
+            .filter(Demand.Need::used)
+            .flatMap(
+                need ->
+                    need.dns().omitted.entrySet().stream()
+                        .filter(entry -> entry.getValue() == omission)
+                        .map(
+                            entry -> entry.getKey() + " (identity " + need.identity().name() + ")"))
+            .toList();
+    if (!names.isEmpty()) {
+      report.accept(
+          Problem.warn(
+              "svid-names-omitted",
+              "certificates lack " + ClusterProblems.names(names) + ": " + omission.cause,
+              omission.remedy));
     }
   }
 

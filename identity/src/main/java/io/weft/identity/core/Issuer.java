@@ -9,6 +9,7 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.Blob;
+import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.WorkloadIdentity;
@@ -144,13 +145,15 @@ final class Issuer {
       return refusal("this worker requests more than a certificate a second");
     }
     Instant now = cluster.localCa().now();
-    var names =
-        DnsNames.of(
+    var dns =
+        new DnsNames(
             identity,
             view().identities().values(),
             view().services(),
-            DnsNames.claimable(view().grant(host).orElseThrow(), request.getContainerNamesList()));
-    Blob certificate = ca.issue(identity, key, names, now);
+            view().grant(host).orElseThrow(),
+            request.getContainerNamesList(),
+            view().supports(Capability.LARGE_CERTIFICATES));
+    Blob certificate = ca.issue(identity, key, dns.names, now);
     context.event(
         "svid-issued",
         identity.name(),

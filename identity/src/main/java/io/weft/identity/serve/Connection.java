@@ -20,17 +20,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client of the Workload API, on the event loop. Both methods take an empty request and respond
- * with a stream, so a request's body is only counted, never parsed.
+ * One client of the Workload API, on the event loop. Each method takes an empty request and
+ * responds with a stream, so a request's body is only counted, never parsed.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the connection
 final class Connection extends Http2EventAdapter {
   static final String FETCH_SVIDS = "/SpiffeWorkloadAPI/FetchX509SVID";
-  static final String FETCH_BUNDLES = "/SpiffeWorkloadAPI/FetchX509Bundles";
+  private static final Map<String, Function<Offer.Granted, ByteString>> METHODS =
+      Map.ofEntries(
+          Map.entry(FETCH_SVIDS, Offer.Granted::svids),
+          Map.entry("/SpiffeWorkloadAPI/FetchX509Bundles", Offer.Granted::bundles),
+          Map.entry("/SpiffeWorkloadAPI/FetchJWTBundles", Offer.Granted::jwtBundles));
 
   /** The standard requires it, so that a workload cannot be tricked into making a call (SSRF). */
   static final String SECURITY_HEADER = "workload.spiffe.io";
@@ -118,7 +123,7 @@ final class Connection extends Http2EventAdapter {
 
   private void open(int stream, Http2Headers request, boolean last) {
     String method = String.valueOf(request.path());
-    Call call = new Call(stream, method.equals(FETCH_BUNDLES));
+    Call call = new Call(stream, METHODS.getOrDefault(method, _ -> ByteString.EMPTY));
     call.requested = last;
     calls.put(stream, call);
     idle.cancel(false);
@@ -126,8 +131,8 @@ final class Connection extends Http2EventAdapter {
       call.end(new DefaultHttp2Headers().status("415"));
     } else if (!request.contains(SECURITY_HEADER, "true")) {
       call.end(Status.INVALID_ARGUMENT, "send the header '" + SECURITY_HEADER + ": true'");
-    } else if (!method.equals(FETCH_SVIDS) && !method.equals(FETCH_BUNDLES)) {
-      call.end(Status.UNIMPLEMENTED, "Weft has only FetchX509SVID and FetchX509Bundles");
+    } else if (!METHODS.containsKey(method)) {
+      call.end(Status.UNIMPLEMENTED, "Weft issues only X.509-SVIDs; call FetchX509SVID");
     }
   }
 
@@ -157,22 +162,22 @@ final class Connection extends Http2EventAdapter {
 
   private final class Call {
     final int stream;
-    final boolean wantsBundles;
+    final Function<Offer.Granted, ByteString> response;
     final Future<?> deadline = after(limits.waitMillis(), this::expire);
     int requestBytes;
     boolean requested;
     @Nullable ByteString sent;
     Future<?> write = context.newSucceededFuture();
 
-    Call(int stream, boolean wantsBundles) {
+    Call(int stream, Function<Offer.Granted, ByteString> response) {
       this.stream = stream;
-      this.wantsBundles = wantsBundles;
+      this.response = response;
     }
 
     void respond() {
       switch (offer.get()) {
         case Offer.Granted granted -> {
-          ByteString message = wantsBundles ? granted.bundles() : granted.svids();
+          ByteString message = response.apply(granted);
           if (requested && !message.equals(sent) && keepsUp()) {
             send(message);
           }
@@ -185,13 +190,15 @@ final class Connection extends Http2EventAdapter {
       }
     }
 
-    /** Cancels the call if its last response is still queued, so that no more can pile up. */
+    /**
+     * Closes the connection if the last response is still queued, so that no more can pile up.
+     * Clients reconnect after that, whereas they never repeat a call that was cancelled.
+     */
     boolean keepsUp() {
       if (write.isDone()) {
         return true;
       }
-      forget(stream);
-      reset(Http2Error.CANCEL);
+      close();
       return false;
     }
 
@@ -222,12 +229,8 @@ final class Connection extends Http2EventAdapter {
       forget(stream);
       codec.encoder().writeHeaders(context, stream, trailers, 0, true, promise());
       if (!requested) {
-        reset(Http2Error.NO_ERROR);
+        codec.resetStream(context, stream, Http2Error.NO_ERROR.code(), promise());
       }
-    }
-
-    void reset(Http2Error error) {
-      codec.resetStream(context, stream, error.code(), promise());
     }
 
     ChannelPromise promise() {

@@ -10,12 +10,14 @@ import io.weft.identity.core.IdentityController;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.extension.ExtensionSlot;
+import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -25,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +54,7 @@ public final class IdentityService implements AutoCloseable {
   private final SavedCredentials saved;
   private final SortedMap<String, Credential> loaded;
   private final PemFiles files;
+  private final FileOwners owners;
   private final ListenerSet listeners;
 
   /** Null until the core has spoken, so that a restart deletes nothing. */
@@ -59,17 +63,27 @@ public final class IdentityService implements AutoCloseable {
   private volatile List<String> fileFailures = List.of();
   private boolean ended;
 
-  /** Starts in the calling thread's network namespace. */
-  public IdentityService(Path savedDirectory, Path filesDirectory) {
-    this(savedDirectory, filesDirectory, Limits.DEFAULT);
+  /**
+   * Starts in the calling thread's network namespace.
+   *
+   * @param remappedRoot the host's IDs for containers' root, if the engine remaps users
+   */
+  public IdentityService(
+      Path savedDirectory, Path filesDirectory, Supplier<Optional<FileOwner>> remappedRoot) {
+    this(savedDirectory, filesDirectory, remappedRoot, Limits.DEFAULT);
   }
 
-  IdentityService(Path savedDirectory, Path filesDirectory, Limits limits) {
+  IdentityService(
+      Path savedDirectory,
+      Path filesDirectory,
+      Supplier<Optional<FileOwner>> remappedRoot,
+      Limits limits) {
     this.savedDirectory = savedDirectory;
     this.filesDirectory = filesDirectory;
     saved = new SavedCredentials(savedDirectory);
     loaded = saved.load();
     files = new PemFiles(filesDirectory);
+    owners = new FileOwners(remappedRoot);
     listeners = new ListenerSet(loop, limits);
     loop.execute(WarmUp::run);
     var _ = disk.scheduleWithFixedDelay(this::write, 0, RETRY_SECONDS, TimeUnit.SECONDS);
@@ -111,15 +125,16 @@ public final class IdentityService implements AutoCloseable {
         (path, e) ->
             causes.add(
                 "cannot update %s (%s); check its owner, mode and free space".formatted(path, e));
+    // The files come first, since a starting container may be about to read them.
+    try {
+      files.apply(grants, owners.resolve(grants, causes::add), failed);
+    } catch (IOException | RuntimeException e) {
+      failed.accept(filesDirectory, e);
+    }
     try {
       saved.save(grants.svids());
     } catch (IOException | RuntimeException e) {
       failed.accept(savedDirectory, e);
-    }
-    try {
-      files.apply(grants, failed::accept);
-    } catch (IOException | RuntimeException e) {
-      failed.accept(filesDirectory, e);
     }
     fileFailures = List.copyOf(causes);
   }

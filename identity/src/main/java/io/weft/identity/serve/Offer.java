@@ -2,6 +2,7 @@ package io.weft.identity.serve;
 
 import com.google.protobuf.ByteString;
 import io.weft.identity.core.Grants;
+import io.weft.identity.proto.JwtBundlesResponse;
 import io.weft.identity.proto.X509BundlesResponse;
 import io.weft.identity.proto.X509Svid;
 import io.weft.identity.proto.X509SvidResponse;
@@ -12,7 +13,7 @@ import java.util.SortedMap;
 /** What the Workload API currently gives to the callers in one namespace. */
 sealed interface Offer {
   /** The encoded response of each method. */
-  record Granted(ByteString svids, ByteString bundles) implements Offer {
+  record Granted(ByteString svids, ByteString bundles, ByteString jwtBundles) implements Offer {
     /** Keeps the keys out of logs. */
     @Override
     public String toString() {
@@ -36,7 +37,12 @@ sealed interface Offer {
                     .setHint(name)));
     return new Granted(
         response.build().toByteString(),
-        X509BundlesResponse.newBuilder().putBundles(trustDomain, bundle).build().toByteString());
+        X509BundlesResponse.newBuilder().putBundles(trustDomain, bundle).build().toByteString(),
+        // Weft signs no JWTs, but go-spiffe's bundle source waits for this response.
+        JwtBundlesResponse.newBuilder()
+            .putBundles(trustDomain, ByteString.copyFromUtf8("{\"keys\":[]}"))
+            .build()
+            .toByteString());
   }
 
   private static ByteString bytes(Blob blob) {

@@ -4,6 +4,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.weft.identity.core.Grants;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.SecurityLabels;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
 import io.weft.security.files.SecretFiles;
@@ -36,7 +38,8 @@ import java.util.stream.Collectors;
  *
  * Containers bind-mount NAME, so it is never removed. They may also write to it. Therefore entries
  * are built and deleted only in the private parent, and enter and leave NAME by rename(2), which
- * follows no link that a container can plant.
+ * follows no link that a container can plant. A rename keeps the SELinux label, so each entry is
+ * first given NAME's, which a mount with {@code :z} has set.
  */
 final class PemFiles {
   private static final String DATA = "..data";
@@ -51,21 +54,24 @@ final class PemFiles {
   private final Path parent;
   private final Map<String, Content> delivered = new HashMap<>();
 
-  private record Content(Grants.Svid svid, FileOwner owner, List<Blob> roots) {}
+  private record Content(Grants.Svid svid, FileOwner owner, List<Blob> roots, String label) {}
 
   PemFiles(Path parent) {
     this.parent = parent;
   }
 
-  /** Leaves exactly the granted files. One identity's failure does not affect the others. */
-  void apply(Grants grants, BiConsumer<Path, IOException> failed) throws IOException {
+  /** Leaves exactly the files of the identities with an owner. A failure affects only its own. */
+  void apply(Grants grants, Map<String, FileOwner> owners, BiConsumer<Path, Exception> failed)
+      throws IOException {
     Map<String, Content> wanted = new HashMap<>();
     grants
         .svids()
         .forEach(
             (name, svid) -> {
-              if (svid.files() != null) {
-                wanted.put(name, new Content(svid, svid.files(), grants.roots()));
+              FileOwner owner = owners.get(name);
+              if (owner != null) {
+                String label = SecurityLabels.get(parent.resolve(name));
+                wanted.put(name, new Content(svid, owner, grants.roots(), label));
               }
             });
     if (wanted.isEmpty() && !Files.exists(parent)) {
@@ -88,7 +94,7 @@ final class PemFiles {
         } finally {
           discardAllBut(directory, content == null ? Set.of() : inUse(directory));
         }
-      } catch (IOException e) {
+      } catch (IOException | LibcException e) {
         failed.accept(directory, e);
       }
     }
@@ -108,15 +114,16 @@ final class PemFiles {
         content.roots().stream().map(r -> pem("CERTIFICATE", r)).collect(Collectors.joining());
     Path staged = scratch();
     ownDirectory(staged, "rwxr-xr-x");
-    write(staged.resolve("svid.pem"), certificate, "rw-r--r--", content.owner());
-    write(staged.resolve("svid_bundle.pem"), bundle, "rw-r--r--", content.owner());
-    write(staged.resolve("svid_key.pem"), key, "rw-------", content.owner());
-    write(staged.resolve("combined.pem"), certificate + key, "rw-------", content.owner());
+    SecurityLabels.set(staged, content.label());
+    write(staged.resolve("svid.pem"), certificate, "rw-r--r--", content);
+    write(staged.resolve("svid_bundle.pem"), bundle, "rw-r--r--", content);
+    write(staged.resolve("svid_key.pem"), key, "rw-------", content);
+    write(staged.resolve("combined.pem"), certificate + key, "rw-------", content);
     String version = nameOf(staged);
     Files.move(staged, directory.resolve(version), ATOMIC_MOVE);
-    link(directory.resolve(DATA), Path.of(version));
+    link(directory.resolve(DATA), Path.of(version), content.label());
     for (String file : FILES) {
-      link(directory.resolve(file), Path.of(DATA, file));
+      link(directory.resolve(file), Path.of(DATA, file), content.label());
     }
   }
 
@@ -128,22 +135,23 @@ final class PemFiles {
     return names;
   }
 
-  private static void write(Path file, String text, String mode, FileOwner owner)
+  private static void write(Path file, String text, String mode, Content content)
       throws IOException {
     Files.writeString(file, text);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+    SecurityLabels.set(file, content.label());
     // Last: without CAP_FOWNER, the agent cannot change a file that it has given away.
-    Files.setAttribute(file, "unix:gid", owner.gid());
-    Files.setAttribute(file, "unix:uid", owner.uid());
+    Files.setAttribute(file, "unix:gid", content.owner().gid());
+    Files.setAttribute(file, "unix:uid", content.owner().uid());
   }
 
-  private void link(Path link, Path target) throws IOException {
+  private void link(Path link, Path target, String label) throws IOException {
     if (Files.isDirectory(link, NOFOLLOW_LINKS)) {
       discard(link);
     }
-    if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target)) {
-      Files.move(Files.createSymbolicLink(scratch(), target), link, ATOMIC_MOVE);
-    }
+    Path staged = Files.createSymbolicLink(scratch(), target);
+    SecurityLabels.set(staged, label);
+    Files.move(staged, link, ATOMIC_MOVE);
   }
 
   private void discardAllBut(Path directory, Set<String> kept) throws IOException {
@@ -151,12 +159,14 @@ final class PemFiles {
       String name = nameOf(entry);
       boolean ours = name.equals(DATA) || name.startsWith(VERSION) || FILES.contains(name);
       if (ours && !kept.contains(name)) {
+        own(directory);
         discard(entry);
       }
     }
   }
 
   private void discard(Path entry) throws IOException {
+    own(entry);
     Files.move(entry, scratch(), ATOMIC_MOVE);
   }
 
@@ -182,14 +192,22 @@ final class PemFiles {
   }
 
   /** Creates a directory, or adopts the one that Docker created for a mount. */
-  private static void ownDirectory(Path directory, String mode) throws IOException {
+  static void ownDirectory(Path directory, String mode) throws IOException {
     SecretFiles.createDirectory(directory);
-    Object agent = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    if (Files.isSymbolicLink(directory)
-        || !agent.equals(Files.getAttribute(directory, "unix:uid"))) {
-      throw new IOException("it is a link, or belongs to another user");
+    if (Files.isSymbolicLink(directory)) {
+      throw new IOException("it is a link");
     }
+    own(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(mode));
+  }
+
+  /**
+   * Takes back what a runtime gave to a container's user, as userns-remap and podman's {@code :U}
+   * do. Without CAP_DAC_OVERRIDE, the agent can change only its own directories.
+   */
+  private static void own(Path entry) throws IOException {
+    Object agent = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+    Files.setAttribute(entry, "unix:uid", agent, NOFOLLOW_LINKS);
   }
 
   private static String pem(String type, Blob der) {

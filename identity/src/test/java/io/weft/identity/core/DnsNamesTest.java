@@ -2,6 +2,7 @@ package io.weft.identity.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.identity.core.DnsNames.Omission;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.registry.Grant;
@@ -9,39 +10,117 @@ import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Scope;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
+import io.weft.security.identity.ClusterCa;
+import io.weft.security.identity.KeyPairs;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DnsNamesTest {
+  private static final WorkloadIdentity API = identity("api", "blue");
+
+  private static WorkloadIdentity identity(String name, String network) {
+    return new WorkloadIdentity(name, network, selector("app", name), List.of(), 60_000, null);
+  }
+
+  private static DnsNames names(Grant host, List<String> ofContainers, boolean large) {
+    return new DnsNames(API, List.of(API), List.of(), host, ofContainers, large);
+  }
+
+  /** Each replica has a name, a shared alias and its container's ID. */
+  private static List<String> replicas(int count) {
+    return DnsNames.byPriority(
+        IntStream.rangeClosed(1, count)
+            .boxed()
+            .flatMap(i -> Stream.of("shop-web-" + i, "web", "%012x".formatted(i)))
+            .toList());
+  }
+
   @Test
   void aWorkerClaimsOnlyTheNamesThatItsScopeLists() {
     Grant scoped = Grant.worker(new Scope(List.of(), Map.of(), List.of(), List.of("ci-*")));
-    List<String> names = List.of("DB", "ci-1", "*.example", "a..b", "ci-\n", "ci-1.red.weft");
+    List<String> names = List.of("DB", "ci-1", "api", "0123456789ab");
 
-    assertThat(DnsNames.claimable(Grant.ADMIN, names)).containsExactly("ci-1", "db");
-    assertThat(DnsNames.claimable(Grant.WORKER, names)).isEmpty();
-    assertThat(DnsNames.claimable(scoped, names)).containsExactly("ci-1");
+    assertThat(names(Grant.ADMIN, names, true).names).contains("db", "ci-1", "0123456789ab");
+    assertThat(names(Grant.WORKER, names, true).names).containsExactly("api", "api.blue.weft");
+    assertThat(names(scoped, names, true).containerNames).containsExactly("ci-1");
+    assertThat(names(scoped, names, true).omitted).isEqualTo(Map.of("db", Omission.SCOPE));
+  }
+
+  @Test
+  void aNameThatIsNoDnsLabelIsReported() {
+    List<String> invalid = List.of("*.example", "ci-\n", "ci.red.weft", "web_", "x".repeat(64));
+    DnsNames dns = names(Grant.ADMIN, invalid, true);
+    assertThat(dns.names).containsExactly("api", "api.blue.weft");
+    assertThat(dns.omitted).containsOnlyKeys(invalid);
+    assertThat(names(Grant.ADMIN, List.of("web.blue.weft", "web"), true).omitted).isEmpty();
+
+    var odd = identity("api", "blue_");
+    assertThat(new DnsNames(odd, List.of(odd), List.of(), Grant.ADMIN, List.of(), true).omitted)
+        .isEqualTo(Map.of("api.blue_.weft", Omission.INVALID));
+  }
+
+  @Test
+  void threeHundredReplicasKeepEveryName() {
+    DnsNames dns = names(Grant.ADMIN, replicas(300), true);
+    assertThat(dns.names).containsAll(replicas(300)).contains("shop-web-300.blue.weft");
+    assertThat(dns.omitted).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, true", "100, false"})
+  void aFullCertificateKeepsSharedNamesAndReportsTheRest(int count, boolean large) {
+    DnsNames host = names(Grant.ADMIN, replicas(count), large);
+    assertThat(host.names).contains("web").doesNotContain("000000000001");
+    assertThat(host.omitted.values()).containsOnly(Omission.FULL);
+    assertThat(replicas(count)).allMatch(n -> host.names.contains(n) ^ host.omitted.containsKey(n));
+    assertThat(large || host.containerNames.size() == 64).as("what 0.6.0 signs").isTrue();
+    assertThat(names(Grant.ADMIN, host.containerNames, large).names)
+        .as("the voter's")
+        .isEqualTo(host.names);
+  }
+
+  @Test
+  void aFullCertificateFitsJavasHandshake() {
+    Instant now = Instant.now();
+    WorkloadCa ca = new WorkloadCa(ClusterCa.create("test", now));
+    var names = names(Grant.ADMIN, replicas(1_000), true).names;
+    assertThat(ca.issue(API, KeyPairs.generate().getPublic(), names, now).size())
+        .isLessThan(32_768 - 4 * ca.certificate().size());
+  }
+
+  @Test
+  void servicesBeyondTheOldLimitAreReportedUntilTheUpgradeEnds() {
+    List<Service> services =
+        IntStream.range(0, 17).mapToObj(i -> service("s" + i, "blue", API.selector())).toList();
+    assertThat(new DnsNames(API, List.of(), services, Grant.ADMIN, List.of(), false).omitted)
+        .isEqualTo(Map.of("s16", Omission.FULL));
+    assertThat(new DnsNames(API, List.of(), services, Grant.ADMIN, List.of(), true).names)
+        .contains("s16");
   }
 
   @Test
   void aServiceCountsOnlyIfItSelectsEveryEndpointOfTheIdentity() {
-    var identity =
-        new WorkloadIdentity("api", "blue", selector("app", "api"), List.of(), 60_000, null);
     List<Service> services =
         List.of(
             service("shop", "blue", selector("app", "api")),
             service("other", "red", selector("app", "api")),
             service("db", "blue", selector("app", "db")));
+    var identities = List.of(API, identity("pay", "blue"));
+    var ofContainers = List.of("api-1", "db", "pay", "shop");
 
-    var pay = new WorkloadIdentity("pay", "blue", selector("app", "pay"), List.of(), 60_000, null);
-
-    assertThat(
-            DnsNames.of(identity, List.of(identity, pay), services, List.of("api-1", "db", "pay")))
+    DnsNames dns = new DnsNames(API, identities, services, Grant.ADMIN, ofContainers, true);
+    assertThat(dns.names)
         .as("a container's name is not that of another service or identity")
         .containsExactlyInAnyOrder(
             "api", "api.blue.weft", "shop", "shop.blue.weft", "api-1", "api-1.blue.weft");
+    assertThat(dns.omitted).isEqualTo(Map.of("db", Omission.RESERVED, "pay", Omission.RESERVED));
   }
 
   private static LabelSelector selector(String key, String value) {

@@ -185,14 +185,15 @@ class ConnectionTest {
   }
 
   @Test
-  void responsesDoNotPileUpBehindAClosedWindow() throws IOException {
+  void aClientThatFallsBehindIsDisconnectedButNotCancelled() throws IOException {
     for (Offer next : List.of(Issued.DENIED, Issued.offer(Issued.svid("web")))) {
       Server server = new Server(WEB);
       byte[] noWindow = Wire.frame(Wire.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
       assertThat(outcomes(server.send(Wire.preface(), noWindow, Wire.fetch(1)))).isEmpty();
-      assertThat(server.offer(next)).extracting(Frame::type).containsExactly(Wire.RST_STREAM);
-      byte[] window = Wire.frame(Wire.WINDOW_UPDATE, 0, 1, new byte[] {0, 1, 0, 0});
-      assertThat(outcomes(server.send(window))).isEmpty();
+      assertThat(server.offer(next))
+          .extracting(Frame::type)
+          .doesNotContain(Wire.RST_STREAM, Wire.DATA);
+      assertThat(server.channel.isOpen()).isFalse();
     }
   }
 

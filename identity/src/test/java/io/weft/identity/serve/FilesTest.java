@@ -3,6 +3,8 @@ package io.weft.identity.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.identity.core.Grants;
+import io.weft.linux.ffi.LibcException;
+import io.weft.linux.ffi.SecurityLabels;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,8 +62,10 @@ class FilesTest {
   }
 
   private void apply(Grants.Svid... svids) throws IOException {
+    Grants grants = Issued.grants(Map.of(), svids);
     files.apply(
-        Issued.grants(Map.of(), svids),
+        grants,
+        new FileOwners(Optional::empty).resolve(grants, Assertions::fail),
         (path, e) -> {
           throw new AssertionError(path.toString(), e);
         });
@@ -146,11 +151,48 @@ class FilesTest {
     assertThat(ownerOf(victim)).isEqualTo(ownerOf(root));
   }
 
+  /** The label is only an extended attribute here: no policy need be loaded. */
+  @Test
+  void everyEntryGetsTheSelinuxLabelOfItsDirectory() throws Exception {
+    apply(Issued.svid("web", owner));
+    Grants.Svid renewed = Issued.svid("web", owner);
+    // A renewal, and then a mount with :Z that has missed the entries of one.
+    for (String level : List.of("s0", "s0:c1,c2")) {
+      String label = "system_u:object_r:container_file_t:" + level;
+      try {
+        SecurityLabels.set(web, label);
+      } catch (LibcException e) {
+        throw Prerequisite.NETNS.missing("cannot set SELinux labels: " + e.getMessage());
+      }
+      apply(renewed);
+      try (var entries = Files.walk(web)) {
+        assertThat(entries.map(SecurityLabels::get)).hasSize(11).containsOnly(label);
+      }
+    }
+    assertThat(SecurityLabels.get(parent)).doesNotContain("container_file_t");
+  }
+
+  @Test
+  void aRemappingEngineShiftsAContainersIdButNotTheHosts() throws IOException {
+    Grants grants =
+        Issued.grants(
+            Map.of(),
+            Issued.svid("db", new FileOwner(999, 998)),
+            Issued.svid("web", new FileOwner(200_000, 300_000)));
+    var owners = new FileOwners(() -> Optional.of(new FileOwner(200_000, 300_000)));
+    assertThat(owners.resolve(grants, Assertions::fail))
+        .isEqualTo(
+            Map.of("db", new FileOwner(200_999, 300_998), "web", new FileOwner(200_000, 300_000)));
+  }
+
   /** Under systemd, root has neither CAP_FOWNER nor CAP_DAC_OVERRIDE. */
   @Test
   @Tag("ci")
   void renewalNeedsNoCapabilityButChown() throws Exception {
     Prerequisite.NETNS.require(ownerOf(root).uid() == 0, "needs root");
+    for (Path created : List.of(parent, web)) { // as Docker does under userns-remap
+      Files.setAttribute(Files.createDirectory(created), "unix:uid", 200_000);
+    }
     Process process =
         Programs.command(
                 "setpriv",
@@ -176,7 +218,11 @@ class FilesTest {
     public static void main(String[] args) throws IOException {
       for (int i = 0; i < 2; i++) {
         Grants grants = Issued.grants(Map.of(), Issued.svid("web", new FileOwner(999, 998)));
-        new PemFiles(Path.of(args[0])).apply(grants, (_, e) -> Assertions.fail(e));
+        var owners = Map.of("web", new FileOwner(999, 998));
+        new PemFiles(Path.of(args[0])).apply(grants, owners, (_, e) -> Assertions.fail(e));
+        for (String given : List.of("web/..data", "web")) { // as podman's :U does
+          Files.setAttribute(Path.of(args[0], given), "unix:uid", 999);
+        }
       }
       assertThat(Files.isReadable(Path.of(args[0], "web/svid_key.pem"))).isFalse();
     }
@@ -205,14 +251,14 @@ class FilesTest {
   @Test
   void aRestartKeepsTheKeysAndAWithdrawalDeletesThem() {
     Grants grants = Issued.grants(Map.of(), Issued.svid("web", owner));
-    try (var service = new IdentityService(savedDirectory, parent)) {
+    try (var service = new IdentityService(savedDirectory, parent, Optional::empty)) {
       service.update(grants);
     }
-    new IdentityService(savedDirectory, parent).close();
+    new IdentityService(savedDirectory, parent, Optional::empty).close();
     assertThat(web.resolve("svid_key.pem")).isRegularFile();
     assertThat(savedDirectory.resolve("web")).isRegularFile();
 
-    try (var service = new IdentityService(savedDirectory, parent)) {
+    try (var service = new IdentityService(savedDirectory, parent, Optional::empty)) {
       service.withdraw();
       service.update(grants);
     }
@@ -223,7 +269,7 @@ class FilesTest {
   @Test
   void aFailureIsAProblemAndSparesTheOtherIdentities() throws IOException {
     Files.createFile(Files.createDirectory(parent).resolve("api"));
-    IdentityService service = new IdentityService(savedDirectory, parent);
+    IdentityService service = new IdentityService(savedDirectory, parent, Optional::empty);
     try (service) {
       service.update(Issued.grants(Map.of(), Issued.svid("api", owner), Issued.svid("web", owner)));
     }

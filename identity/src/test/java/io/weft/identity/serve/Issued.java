@@ -34,10 +34,14 @@ final class Issued {
   }
 
   static Grants.Svid svid(String name, @Nullable FileOwner files) {
+    return svid(name, files, List.of(name));
+  }
+
+  static Grants.Svid svid(String name, @Nullable FileOwner files, List<String> dnsNames) {
     var selector = new LabelSelector(new TreeMap<>(Map.of("app", name)));
     var identity = new WorkloadIdentity(name, "net", selector, List.of("a"), 3_600_000, files);
     KeyPair keys = KeyPairs.generate();
-    Blob certificate = CA.issue(identity, keys.getPublic(), List.of(name), Instant.now());
+    Blob certificate = CA.issue(identity, keys.getPublic(), dnsNames, Instant.now());
     return new Grants.Svid(
         DOMAIN + "/" + name,
         new Credential(certificate, Blob.of(keys.getPrivate().getEncoded())),

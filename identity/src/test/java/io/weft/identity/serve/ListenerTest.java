@@ -28,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -126,6 +127,15 @@ class ListenerTest {
     }
   }
 
+  @Test
+  void javaSpiffeFetchesSeveralFullCertificates() throws Exception {
+    List<String> names = IntStream.range(0, 1_000).mapToObj("container-%012d"::formatted).toList();
+    var svids = IntStream.range(0, 8).mapToObj(i -> Issued.svid("n" + i, null, names));
+    try (var client = new Server(Issued.offer(svids.toArray(Grants.Svid[]::new))).spiffe()) {
+      assertThat(client.fetchX509Context().getX509Svids()).hasSize(8);
+    }
+  }
+
   private static Blob leaf(X509Context context) throws Exception {
     return Blob.of(context.getDefaultSvid().getLeaf().getEncoded());
   }
@@ -141,11 +151,12 @@ class ListenerTest {
   }
 
   @Test
-  void jwtCallsAreUnimplemented() throws Exception {
+  void theJwtBundleIsEmptyAndOtherJwtCallsAreUnimplemented() throws Exception {
     try (var client = new Server(Issued.offer(Issued.svid("web"))).spiffe()) {
-      String status = "UNIMPLEMENTED: Weft has only FetchX509SVID and FetchX509Bundles";
+      String status = "UNIMPLEMENTED: Weft issues only X.509-SVIDs; call FetchX509SVID";
       assertThatThrownBy(() -> client.fetchJwtSvid("audience")).hasRootCauseMessage(status);
-      assertThatThrownBy(client::fetchJwtBundles).hasRootCauseMessage(status);
+      var bundle = client.fetchJwtBundles().getBundleForTrustDomain(TrustDomain.parse("test"));
+      assertThat(bundle.getJwtAuthorities()).isEmpty();
       assertThatThrownBy(() -> client.validateJwtSvid("x".repeat(100_000), "audience"))
           .hasRootCauseMessage(status);
       assertThat(client.fetchX509Context().getX509Svids()).hasSize(1);

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +55,7 @@ class NamespaceTest {
     host = namespace();
     Limits limits = new Limits(32, 64, 50, 3_600_000, 0);
     service =
-        keep(host.call(() -> new IdentityService(root.resolve("s"), root.resolve("f"), limits)));
+        keep(host.call(() -> new IdentityService(root.resolve("s"), root.resolve("f"), Optional::empty, limits)));
   }
 
   @AfterEach
@@ -86,7 +87,7 @@ class NamespaceTest {
 
   private Grants.Endpoint endpoint(String path, String... identities) {
     return new Grants.Endpoint(
-        root.resolve(path).toString(), MAC, List.of(identities), false, "not selected");
+        root.resolve(path).toString(), MAC, List.of(identities), List.of(identities), false, "not selected");
   }
 
   private void grant(Map<String, Grants.Endpoint> endpoints) {
@@ -194,7 +195,7 @@ class NamespaceTest {
     assertThat(client.next()).isEqualTo("7 not selected");
 
     String path = root.resolve("path").toString();
-    grant(Map.of(WEB, new Grants.Endpoint(path, MAC, List.of(), true, "no voter")));
+    grant(Map.of(WEB, new Grants.Endpoint(path, MAC, List.of(), List.of(), true, "no voter")));
     await(() -> connect(container).fetch().equals("14 no voter"));
     grant(Map.of());
     assertThat(client.next()).isEqualTo(RawClient.CLOSED);

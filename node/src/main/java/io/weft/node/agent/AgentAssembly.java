@@ -221,7 +221,7 @@ final class AgentAssembly {
                 StandbyKeeper.previous(settings.socket())));
     enforcer.verifyClaimsWith(dns::verifyClaims);
     WorkloadIdentities workloads =
-        opened(new WorkloadIdentities(files, settings.socket(), loop::put));
+        opened(new WorkloadIdentities(files, settings.socket(), loop::put, runtimes));
     loop.afterEachStep(workloads::observe);
     CoreClient calls = new CoreClient(loop);
     HealthMonitor health =

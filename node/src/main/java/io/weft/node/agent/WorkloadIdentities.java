@@ -2,6 +2,7 @@ package io.weft.node.agent;
 
 import io.weft.identity.serve.IdentityService;
 import io.weft.node.datadir.HostFiles;
+import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.ReplicaQueries;
@@ -9,6 +10,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -23,6 +25,7 @@ final class WorkloadIdentities implements AutoCloseable {
   private final Path saved;
   private final Path delivered;
   private final Consumer<HostInput> core;
+  private final List<RuntimeAdapter> runtimes;
   private final boolean leftovers;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private volatile @Nullable IdentityService service;
@@ -31,7 +34,9 @@ final class WorkloadIdentities implements AutoCloseable {
   /** Set by the first start or stop, whichever comes first. */
   private final AtomicBoolean decided = new AtomicBoolean();
 
-  WorkloadIdentities(HostFiles files, Path socket, Consumer<HostInput> core) {
+  WorkloadIdentities(
+      HostFiles files, Path socket, Consumer<HostInput> core, List<RuntimeAdapter> runtimes) {
+    this.runtimes = runtimes;
     this.core = core;
     saved = files.svids();
     delivered = socket.resolveSibling("identities");
@@ -56,7 +61,11 @@ final class WorkloadIdentities implements AutoCloseable {
 
   private void start() {
     try {
-      IdentityService opened = new IdentityService(saved, delivered);
+      IdentityService opened =
+          new IdentityService(
+              saved,
+              delivered,
+              () -> runtimes.stream().flatMap(r -> r.remappedRoot().stream()).findFirst());
       service = opened;
       core.accept(opened.installation());
     } catch (RuntimeException | LinkageError e) {

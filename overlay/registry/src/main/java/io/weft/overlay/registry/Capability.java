@@ -58,6 +58,7 @@ public enum Capability {
   HOST_RULES(7, "a rule for the host"),
   POLICY_TESTS(7, "'tests' in a policy"),
   PRIVATE_DISCOVERY(7, "fetching discovery labels"),
+  LARGE_CERTIFICATES(7, "a workload certificate with many names"),
   FINAL_DEPARTURES(7, "banning a departed host"),
   HOST_REPLACEMENT(7, "replacing a host");
 
