@@ -56,6 +56,7 @@ public final class IdentityService implements AutoCloseable {
   private final PemFiles files;
   private final FileOwners owners;
   private final ListenerSet listeners;
+  private final WorkloadSocket socket;
 
   /** Null until the core has spoken, so that a restart deletes nothing. */
   private volatile @Nullable Grants newest;
@@ -85,6 +86,7 @@ public final class IdentityService implements AutoCloseable {
     files = new PemFiles(filesDirectory);
     owners = new FileOwners(remappedRoot);
     listeners = new ListenerSet(loop, limits);
+    socket = new WorkloadSocket(filesDirectory.resolveSibling("workload-api"), listeners);
     loop.execute(WarmUp::run);
     var _ = disk.scheduleWithFixedDelay(this::write, 0, RETRY_SECONDS, TimeUnit.SECONDS);
   }
@@ -130,6 +132,11 @@ public final class IdentityService implements AutoCloseable {
       files.apply(grants, owners.resolve(grants, causes::add), failed);
     } catch (IOException | RuntimeException e) {
       failed.accept(filesDirectory, e);
+    }
+    try {
+      socket.bind();
+    } catch (IOException | RuntimeException e) {
+      failed.accept(socket.directory, e);
     }
     try {
       saved.save(grants.svids());
@@ -178,5 +185,6 @@ public final class IdentityService implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+    socket.close();
   }
 }

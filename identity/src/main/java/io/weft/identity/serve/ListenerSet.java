@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -51,11 +52,11 @@ final class ListenerSet {
   private final Semaphore connections;
   private final Inode host = Inode.of(Kernel.OWN_NAMESPACE).orElseThrow();
   private final Map<String, Claim> claims = new HashMap<>();
-  private final Map<Inode, Site> sites = new HashMap<>();
+  private final Map<Inode, Site> sites = new ConcurrentHashMap<>();
   private final Set<Inode> changed = new HashSet<>();
   private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
-  private record Site(Listener listener, SortedMap<String, Claim> claims) {}
+  private record Site(Listener listener, Semaphore relays, SortedMap<String, Claim> claims) {}
 
   /** The part of the grants that concerns one endpoint. */
   private record Share(
@@ -165,7 +166,10 @@ final class ListenerSet {
 
   private Site listen(NetworkNamespace namespace) {
     var socket = namespace.visit(() -> Listener.bind(ADDRESS));
-    return new Site(new Listener(loop, socket, limits, connections), new TreeMap<>());
+    return new Site(
+        new Listener(loop, socket, limits, connections),
+        new Semaphore(limits.connectionsPerNamespace()),
+        new TreeMap<>());
   }
 
   private void revoke(Claim claim) {
@@ -180,7 +184,7 @@ final class ListenerSet {
 
   private void leave(Claim claim) {
     revoke(claim);
-    Site site = sites.get(claim.site);
+    Site site = claim.site == null ? null : sites.get(claim.site);
     if (site != null) {
       site.claims().remove(claim.id);
     }
@@ -229,6 +233,16 @@ final class ListenerSet {
 
   private static long nowMillis() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  /**
+   * What bounds a namespace's clients on the Unix socket; null if it has no listener. Thread-safe.
+   */
+  @Nullable Semaphore relayPermits(NetworkNamespace namespace) {
+    return Inode.of("/proc/self/fd/" + namespace.fd())
+        .map(sites::get)
+        .map(Site::relays)
+        .orElse(null);
   }
 
   /** Reports each cause with its remedy. Any thread may call this. */

@@ -7,34 +7,47 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
+import io.weft.testing.Prerequisite;
+import io.weft.testing.Programs;
 import io.weft.vxlan.attach.PortWiring;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import io.weft.vxlan.kernel.Namespaces;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** INV-ID-1 in real namespaces. Symbolic links stand for a runtime's paths. */
 @Timeout(120)
@@ -53,9 +66,17 @@ class NamespaceTest {
   @BeforeEach
   void start() {
     host = namespace();
+    startService();
+  }
+
+  private void startService() {
     Limits limits = new Limits(32, 64, 50, 3_600_000, 0);
     service =
-        keep(host.call(() -> new IdentityService(root.resolve("s"), root.resolve("f"), Optional::empty, limits)));
+        keep(
+            host.call(
+                () ->
+                    new IdentityService(
+                        root.resolve("s"), root.resolve("f"), Optional::empty, limits)));
   }
 
   @AfterEach
@@ -87,7 +108,12 @@ class NamespaceTest {
 
   private Grants.Endpoint endpoint(String path, String... identities) {
     return new Grants.Endpoint(
-        root.resolve(path).toString(), MAC, List.of(identities), List.of(identities), false, "not selected");
+        root.resolve(path).toString(),
+        MAC,
+        List.of(identities),
+        List.of(identities),
+        false,
+        "not selected");
   }
 
   private void grant(Map<String, Grants.Endpoint> endpoints) {
@@ -213,6 +239,154 @@ class NamespaceTest {
     }
     await(() -> problems().equals("[]"));
     assertThat(connect(container).fetch()).isEqualTo("spiffe://test/web");
+  }
+
+  private Path socketFile() {
+    return root.resolve("workload-api/api.sock");
+  }
+
+  private RawClient connectUnix(NetworkNamespace namespace) throws Exception {
+    await(() -> Files.exists(socketFile()));
+    return keep(
+        new RawClient(
+            namespace.call(() -> SocketChannel.open(UnixDomainSocketAddress.of(socketFile())))));
+  }
+
+  private NetworkNamespace container(String id) throws IOException {
+    NetworkNamespace container = namespace();
+    attach(container, id, "eth0");
+    point(id, container);
+    return container;
+  }
+
+  /** All clients are this process, so its ID cannot be what tells them apart. */
+  @Test
+  void theUnixSocketServesEachCallerWhatItsNamespaceHas() throws Exception {
+    NetworkNamespace web = container(WEB);
+    NetworkNamespace db = container(DB);
+    grant(Map.of(WEB, endpoint(WEB, "web"), DB, endpoint(DB, "db")));
+    assertThat(connect(web).fetch()).isEqualTo("spiffe://test/web");
+
+    RawClient client = connectUnix(web);
+    assertThat(client.fetch()).isEqualTo("spiffe://test/web");
+    assertThat(connectUnix(db).fetch()).isEqualTo("spiffe://test/db");
+    assertThat(connectUnix(host).fetch()).isEqualTo(RawClient.CLOSED);
+    NetworkNamespace successor = container("c".repeat(32));
+    assertThat(connectUnix(successor).fetch()).isEqualTo(RawClient.CLOSED);
+
+    point(WEB, successor);
+    assertThat(client.next()).startsWith(NOT_AN_ENDPOINT);
+    assertThat(client.next()).isEqualTo(RawClient.CLOSED);
+    assertThat(connectUnix(successor).fetch()).startsWith(NOT_AN_ENDPOINT);
+    assertThat(connectUnix(web).fetch()).isEqualTo(RawClient.CLOSED);
+  }
+
+  @Test
+  void theUnixSocketIsBoundedAndReturnsToTheSameDirectory() throws Exception {
+    NetworkNamespace web = container(WEB);
+    grant(Map.of(WEB, endpoint(WEB, "web")));
+    await(() -> connectUnix(web).fetch().equals("spiffe://test/web"));
+    for (int i = 1; i < 32; i++) {
+      assertThat(connectUnix(web).fetch()).isEqualTo("spiffe://test/web");
+    }
+    assertThat(connectUnix(web).fetch()).isEqualTo(RawClient.CLOSED);
+
+    Object directory = Files.getAttribute(root.resolve("workload-api"), "unix:ino");
+    service.close();
+    startService();
+    grant(Map.of(WEB, endpoint(WEB, "web")));
+    await(
+        () -> {
+          try {
+            return connectUnix(web).fetch().equals("spiffe://test/web");
+          } catch (CompletionException _) {
+            return false; // the old socket refuses
+          }
+        });
+    assertThat(Files.getAttribute(root.resolve("workload-api"), "unix:ino")).isEqualTo(directory);
+
+    Files.delete(socketFile());
+    grant(Map.of(WEB, endpoint(WEB, "web")));
+    assertThat(connectUnix(web).fetch()).isEqualTo("spiffe://test/web");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void goSpiffeGetsBundlesAndRenewalsAlsoAfterAPause(boolean unix) throws Exception {
+    String built = System.getenv().getOrDefault("GO_SPIFFE", "");
+    new Prerequisite("spiffe")
+        .require(!built.isEmpty(), "run testing/identity/fetch DIR and set GO_SPIFFE=DIR");
+    NetworkNamespace container = container(WEB);
+    grant(Map.of(WEB, endpoint(WEB, "web")));
+    await(() -> connectUnix(container).fetch().equals("spiffe://test/web"));
+    ProcessBuilder command = Programs.command(built + "/client").redirectErrorStream(true);
+    command
+        .environment()
+        .put("SPIFFE_ENDPOINT_SOCKET", unix ? "unix://" + socketFile() : "tcp://127.0.0.11:7943");
+    Process client = container.call(command::start);
+    open.push(client::destroyForcibly);
+    BufferedReader lines = client.inputReader(StandardCharsets.UTF_8);
+    assertThat(lines.readLine()).isEqualTo("spiffe://test/web");
+
+    // Enough renewals to exhaust any flow-control window that the client has announced.
+    signal(client, "STOP");
+    List<String> names = Collections.nCopies(1_000, "a-long-container-name");
+    for (int i = 0; i < 20; i++) {
+      Grants.Svid large = Issued.svid("web", null, names);
+      service.update(Issued.grants(Map.of(WEB, endpoint(WEB, "web")), large));
+      Thread.sleep(50);
+    }
+    grant(Map.of(WEB, endpoint(WEB, "db")));
+    signal(client, "CONT");
+    assertThat(lines.lines().dropWhile("spiffe://test/web"::equals).findFirst())
+        .contains("spiffe://test/db");
+  }
+
+  private static void signal(Process process, String name) throws Exception {
+    assertThat(
+            Programs.command("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor())
+        .isZero();
+  }
+
+  @Test
+  void filesBelongToTheOwnerAsTheContainersMapIt() throws Exception {
+    Prerequisite.NETNS.require(
+        Files.readString(Path.of("/proc/self/uid_map")).contains("4294967295")
+            && Files.getAttribute(root, "unix:uid").equals(0),
+        "needs root");
+    Grants.Svid svid = Issued.svid("web", new FileOwner(999, 998));
+    FileOwners owners = new FileOwners(Optional::empty);
+    List<String> failures = new ArrayList<>();
+    Function<Map<String, Grants.Endpoint>, FileOwner> ownerWith =
+        endpoints ->
+            host.call(
+                () -> owners.resolve(Issued.grants(endpoints, svid), failures::add).get("web"));
+    Grants.Endpoint first = remapped("first", "0 100000 500\n500 200000 1000\n");
+    FileOwner mapped = new FileOwner(200_499, 200_498);
+
+    assertThat(ownerWith.apply(Map.of())).isEqualTo(svid.files());
+    assertThat(ownerWith.apply(Map.of(WEB, first))).isEqualTo(mapped);
+    assertThat(ownerWith.apply(Map.of())).as("until it restarts").isEqualTo(mapped);
+    assertThat(failures).isEmpty();
+
+    Grants.Endpoint second = remapped("second", "0 300000 65536\n");
+    assertThat(ownerWith.apply(Map.of(WEB, second, DB, first))).isEqualTo(mapped);
+    assertThat(failures).singleElement().asString().contains("map users differently");
+
+    point("plain", namespace());
+    assertThat(ownerWith.apply(Map.of(WEB, endpoint("plain", "web")))).isEqualTo(svid.files());
+  }
+
+  /** An endpoint in a user namespace with this map of users and groups. */
+  private Grants.Endpoint remapped(String path, String map) throws IOException {
+    Process process = Programs.command("unshare", "-Un", "sh", "-c", "echo $$; read line").start();
+    open.push(process::destroyForcibly);
+    Path directory = Path.of("/proc", process.inputReader(StandardCharsets.UTF_8).readLine());
+    Files.writeString(directory.resolve("uid_map"), map);
+    Files.writeString(directory.resolve("gid_map"), map);
+    Files.createSymbolicLink(root.resolve(path), directory.resolve("ns/net"));
+    return endpoint(path, "web");
   }
 
   @Test

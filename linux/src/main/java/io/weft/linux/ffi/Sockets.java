@@ -11,6 +11,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,10 @@ public final class Sockets {
       handle("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
   private static final MethodHandle BIND =
       handle("bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
+  private static final MethodHandle LISTEN =
+      handle("listen", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
+  private static final MethodHandle ACCEPT4 =
+      handle("accept4", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
   private static final MethodHandle CONNECT =
       handle("connect", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
   private static final MethodHandle GETSOCKNAME =
@@ -55,12 +60,16 @@ public final class Sockets {
   public static final int AF_INET6 = 10;
   public static final int AF_NETLINK = 16;
   public static final int AF_PACKET = 17;
+  public static final int SOCK_STREAM = 1;
   public static final int SOCK_DGRAM = 2;
   public static final int SOCK_RAW = 3;
   public static final int SOCK_NONBLOCK = 0x800;
   public static final int SOCK_CLOEXEC = 0x80000;
   public static final int MSG_DONTWAIT = 0x40;
   public static final int MSG_TRUNC = 0x20;
+  public static final int MSG_NOSIGNAL = 0x4000;
+  private static final short AF_UNIX = 1;
+  private static final int BACKLOG = 1_024;
 
   private Sockets() {}
 
@@ -78,6 +87,28 @@ public final class Sockets {
 
   public static void bind(int fd, MemorySegment address) {
     int _ = checked("bind", tryBind(fd, address));
+  }
+
+  /** Returns a non-blocking Unix stream socket that listens on a new path. */
+  public static int listenUnix(String path) {
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment address = arena.allocateFrom("  " + path); // room for the family
+      address.set(ValueLayout.JAVA_SHORT_UNALIGNED, 0, AF_UNIX);
+      bind(fd, address);
+      int _ =
+          checked(
+              "listen", Downcall.call((state, _) -> (int) LISTEN.invokeExact(state, fd, BACKLOG)));
+      return fd;
+    } catch (LibcException e) {
+      Descriptors.close(fd);
+      throw e;
+    }
+  }
+
+  /** accept4(2): a blocking socket, or -errno. */
+  public static int tryAccept(int fd) {
+    return Downcall.call((state, _) -> (int) ACCEPT4.invokeExact(state, fd, 0L, 0L, SOCK_CLOEXEC));
   }
 
   /** connect(2); the address's length is the segment's. */

@@ -12,7 +12,6 @@ import io.weft.linux.ffi.Sockets;
 import io.weft.linux.netns.NetworkNamespace;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +51,6 @@ public final class NetlinkSocket implements AutoCloseable {
   private static final int NETLINK_EXT_ACK = 11;
   private static final int NETLINK_GET_STRICT_CHK = 12;
   private static final int ERROR_MESSAGE = 1;
-  private static final int SIOCGSKNS = 0x894C;
 
   /**
    * Buffers kept for reuse. Most sockets live for one request, and closing a shared arena
@@ -272,16 +270,13 @@ public final class NetlinkSocket implements AutoCloseable {
 
   /** Runs a task in this socket's network namespace. Needs CAP_NET_ADMIN there. */
   public void runInNamespace(Runnable task) {
-    int handle = Descriptors.ioctl(fd, SIOCGSKNS, buffers().peer);
-    try (NetworkNamespace own = NetworkNamespace.open(Path.of("/proc/self/fd/" + handle));
+    try (NetworkNamespace own = NetworkNamespace.ofSocket(fd);
         NetworkNamespace current = NetworkNamespace.current()) {
       if (own.sameAs(current)) {
         task.run();
       } else {
         own.run(task);
       }
-    } finally {
-      Descriptors.close(handle);
     }
   }
 

@@ -7,6 +7,7 @@ import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.ffi.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,8 @@ public final class NetworkNamespace implements AutoCloseable {
   private static final String REMEDY =
       "run as root with this capability (in a container: --cap-add SYS_ADMIN), or inside 'unshare -Urnm'";
 
+  private static final int SIOCGSKNS = 0x894C;
+
   private final int fd;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -43,6 +46,11 @@ public final class NetworkNamespace implements AutoCloseable {
   public static NetworkNamespace open(Path path) {
     return new NetworkNamespace(
         Descriptors.open(path.toString(), Descriptors.O_RDONLY | Descriptors.O_CLOEXEC));
+  }
+
+  /** The namespace of a socket. Needs CAP_NET_ADMIN there. */
+  public static NetworkNamespace ofSocket(int socket) {
+    return new NetworkNamespace(Descriptors.ioctl(socket, SIOCGSKNS, MemorySegment.NULL));
   }
 
   /** Whether a namespace is mounted on the path, which is an empty file until then. */
