@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -218,9 +219,15 @@ class DashboardTest {
             .replace("\n", "");
     eventually(
         () ->
-            assertThat(page(rows).replace('–', '-').split("\\|"))
+            assertThat(own(Stream.of(page(rows).split("\\|"))))
                 .as(command)
-                .hasSameElementsAs(table(command, columns)));
+                .isNotEmpty()
+                .isEqualTo(own(table(command, columns).stream())));
+  }
+
+  /** Leaves out the rows of the other tests on these hosts. */
+  private static List<String> own(Stream<String> rows) {
+    return rows.filter(row -> row.contains("board")).sorted().toList();
   }
 
   private List<String> table(String command, List<Integer> columns) {

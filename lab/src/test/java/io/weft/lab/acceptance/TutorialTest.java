@@ -40,8 +40,7 @@ final class TutorialTest {
     page.mask(
         "^weft: warning: clock: not synchronized.*\\n",
         "(?<=WEFT_TOKEN=)\\S+",
-        "(?<=^(id|driver|generation) ).+",
-        "(?<=, index )\\d+",
+        "(?<=^driver ).+",
         "(?<=(mtu|MTU|packets of) )\\d+",
         "(?<=responds in )[\\d.]+",
         "(?<=run this before )\\S+",
