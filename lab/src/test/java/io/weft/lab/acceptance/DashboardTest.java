@@ -42,8 +42,8 @@ class DashboardTest {
     two = hosts.host(2);
     one.sh(
         """
-        weft network create board --subnet 10.171.0.0/16 --reserve 10.171.255.0/24
-        weft network create board-small --subnet 10.172.0.0/16 --mtu 1300
+        weft network create board --subnet 10.236.0.0/16 --reserve 10.236.255.0/24
+        weft network create board-small --subnet 10.237.0.0/16 --mtu 1300
         weft service create board-web --network board --select app=web --port 80 --publish 8171
         weft service create board-vip --network board
         weft dns add board wiki.example A 192.0.2.80
@@ -57,7 +57,7 @@ class DashboardTest {
     serve(one, "board-job", "--network board-small");
     two.sh(
         """
-        ip netns add board; weft attach board --netns board --name board-db --label app=db --label shard=seven --ip 10.171.255.3
+        ip netns add board; weft attach board --netns board --name board-db --label app=db --label shard=seven --ip 10.236.255.3
         weft route advertise board 198.18.171.0/24
         """);
     two.spawn("board", SharedHosts.in("board") + "busybox httpd -f -h /run/www -p 5432");
@@ -140,7 +140,7 @@ class DashboardTest {
 
   @Test
   void aBlockedConnectionStaysDeniedOnceThePolicyAllowsIt() throws IOException {
-    String connect = fetch("board-front", "10.171.255.3:5432/cgi-bin/index.cgi");
+    String connect = fetch("board-front", "10.236.255.3:5432/cgi-bin/index.cgi");
     String flows = "weft flows --all-hosts --network board";
     eventually(
         () -> {
