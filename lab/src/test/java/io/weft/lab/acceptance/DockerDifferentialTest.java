@@ -188,7 +188,10 @@ class DockerDifferentialTest {
       CompletableFuture<Set<String>> reference =
           CompletableFuture.supplyAsync(bridge::probe, Thread::startVirtualThread);
       Set<String> actual = weft.probe();
-      Set<String> expected = reference.join();
+      Set<String> expected =
+          reference.join().stream()
+              .map(weft::withoutUnhealthy)
+              .collect(Collectors.toCollection(TreeSet::new));
       // A disconnect makes Docker move the ports even to an internal bridge. Weft must close them.
       expected.removeIf(bridge::exposesInternalContainer);
       expected.addAll(weft.expectedServices(networkByService(voter)));

@@ -26,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.naming.Context;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -140,6 +141,23 @@ final class DockerObservation {
       }
     }
     return facts;
+  }
+
+  /**
+   * A bridge's fact as it should be on Weft, where a shared name omits unhealthy containers unless
+   * no other has it, or the client does.
+   */
+  String withoutUnhealthy(String fact) {
+    String[] parts = fact.split(": ", 2);
+    if (!parts[0].contains(" resolves ") || parts[1].contains("@" + DockerOperations.LOCAL)) {
+      return fact;
+    }
+    String client = fact.substring(0, fact.indexOf(' '));
+    String healthy =
+        Stream.of(parts[1].split(" ", -1))
+            .filter(endpoint -> !unhealthy.contains(endpoint.split("@", 2)[0]))
+            .collect(joining(" "));
+    return healthy.isEmpty() || parts[1].contains(client + "@") ? fact : parts[0] + ": " + healthy;
   }
 
   /** Whether the fact is a published port of a container that has only the internal network. */

@@ -57,7 +57,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               "Each engine checks only its own names",
               shows("name-on-two-hosts", "A; A")),
           difference(
-              "[DNS](dns.md#records) has a TTL of 5 seconds, and a second name for each container under `weft`",
+              "[DNS](dns.md#records) has a TTL of 5 seconds and a second name for each container under `weft`. A shared name [omits replicas that are not ready](deploy.md#which-replicas-get-traffic)",
               "Replicas come and go with their hosts, and a host's resolver needs a zone to forward",
               shows("name-ttl", "5"),
               shows("name-in-weft-zone", "1"),

@@ -30,6 +30,7 @@ import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryResource;
 import io.weft.node.resource.registry.RegistryWatch;
 import io.weft.node.resource.routes.RouteResource;
+import io.weft.node.resource.services.DrainResource;
 import io.weft.node.resource.services.ServiceResource;
 import io.weft.node.resource.status.StatusResource;
 import io.weft.node.resource.tokens.TokenResource;
@@ -101,6 +102,7 @@ public record AgentApi(
           new Resource<>(PolicyResource.class, AgentApi::policies),
           new Resource<>(FlowResource.class, AgentApi::flows),
           new Resource<>(ServiceResource.class, a -> new ServiceResource(a.calls)),
+          new Resource<>(DrainResource.class, a -> new DrainResource(a.calls)),
           new Resource<>(
               RegistryResource.class, a -> new RegistryResource(a.calls, a.options, a.watch)),
           new Resource<>(

@@ -160,6 +160,9 @@ final class LocalStateFile {
     if (endpoint.options().ipv4Only()) {
       node.put("ipv4Only", true);
     }
+    if (endpoint.options().drained()) {
+      node.put("drained", true);
+    }
 
     endpoint.options().failedChecks().forEach(check -> node.withArray("failedChecks").add(check));
 
@@ -322,7 +325,8 @@ final class LocalStateFile {
             node.path("portMappings").valueStream().map(LocalStateFile::portMapping).toList(),
             node.path("ipv4Only").asBoolean(),
             new NatFamilies(node.path("nat4").asBoolean(true), node.path("nat6").asBoolean(true)),
-            node.path("failedChecks").valueStream().map(JsonNode::asInt).toList()));
+            node.path("failedChecks").valueStream().map(JsonNode::asInt).toList(),
+            node.path("drained").asBoolean()));
   }
 
   private static PortMapping portMapping(JsonNode node) {

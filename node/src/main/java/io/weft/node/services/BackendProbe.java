@@ -5,6 +5,7 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.registry.Probe;
+import io.weft.overlay.service.Connections;
 import io.weft.overlay.service.ProbeOrder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a health check inside an endpoint's network namespace. */
 public final class BackendProbe {
@@ -29,28 +29,23 @@ public final class BackendProbe {
 
   /** Starts a check and returns at once. The result follows within the check's timeout. */
   public static void start(ProbeOrder order, Consumer<HostInput> inputs) {
-    Thread.startVirtualThread(
-        () -> inputs.accept(new ServiceInput.Probed(order, failureOf(order))));
+    Thread.startVirtualThread(() -> inputs.accept(resultOf(order)));
   }
 
   /**
-   * Runs a check and returns its failure, if any. The namespace is not kept open, since that would
-   * keep a dead container's interfaces alive.
+   * Runs a check. The namespace is not kept open, since that would keep a dead container's
+   * interfaces alive.
    */
-  private static @Nullable String failureOf(ProbeOrder order) {
+  private static ServiceInput.Probed resultOf(ProbeOrder order) {
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(order.netns()))) {
-      namespace.call(
-          () -> {
-            run(order);
-            return true;
-          });
-      return null;
+      return new ServiceInput.Probed(order, null, namespace.call(() -> run(order)));
     } catch (RuntimeException e) {
-      return String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+      return new ServiceInput.Probed(
+          order, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
     }
   }
 
-  private static void run(ProbeOrder order) throws IOException {
+  private static Connections run(ProbeOrder order) throws IOException {
     switch (order.check().probe()) {
       case Probe.None _ -> {}
       case Probe.Tcp(int port) -> {
@@ -65,11 +60,10 @@ public final class BackendProbe {
       }
       case Probe.Http http -> get(order, http);
       case Probe.Idle(List<Integer> ports) -> {
-        if (SocketTable.hasTcpClients(ports, order.check().intervalMillis())) {
-          throw new IOException("connections are open");
-        }
+        return SocketTable.clients(ports);
       }
     }
+    return Connections.NONE;
   }
 
   private static void connect(Socket socket, ProbeOrder order, int port) throws IOException {

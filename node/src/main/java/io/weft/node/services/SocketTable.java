@@ -4,6 +4,9 @@ import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.sockets.TcpSocket;
+import io.weft.overlay.service.Connections;
+import io.weft.overlay.service.Connections.Client;
 import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
@@ -16,22 +19,22 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reads the sockets of the calling thread's network namespace from /proc. */
+/** Reads the sockets of the calling thread's network namespace. */
 public final class SocketTable {
   private static final Path TABLES = Path.of("/proc/thread-self/net");
   private static final int ESTABLISHED = 1;
-  private static final int TIME_WAIT = 6;
   private static final int UNCONNECTED = 7;
   private static final int LISTEN = 10;
-  private static final long TIME_WAIT_MILLIS = 60_000;
-  private static final long MILLIS_PER_TICK = 10;
   private static final int FIRST_EPHEMERAL_PORT = 32_768;
   private static final int MAX_PEERS = 16_384;
 
@@ -41,28 +44,20 @@ public final class SocketTable {
   /** The other end of established connections. {@code port} is the server's. */
   public record TcpPeer(InetAddress local, InetAddress remote, int port, boolean inbound) {}
 
-  private record Row(
-      String address, int port, String peer, int peerPort, int state, long timerMillis) {
+  private record Row(String address, int port, String peer, int peerPort, int state) {
     static Row parse(String line) {
-      // slot: address:port address:port state tx:rx timer:ticks
-      String[] fields = line.strip().split("[ :]+", 11);
+      // slot: address:port address:port state
+      String[] fields = line.strip().split("[ :]+", 7);
       return new Row(
           fields[1],
           Integer.parseInt(fields[2], 16),
           fields[3],
           Integer.parseInt(fields[4], 16),
-          Integer.parseInt(fields[5], 16),
-          Long.parseUnsignedLong(fields[9], 16) * MILLIS_PER_TICK);
+          Integer.parseInt(fields[5], 16));
     }
 
     boolean fromItself() {
       return address.equals(peer);
-    }
-
-    boolean wasOpenWithin(long millis) {
-      return state == TIME_WAIT
-          ? TIME_WAIT_MILLIS - timerMillis <= millis
-          : state != UNCONNECTED && state != LISTEN;
     }
   }
 
@@ -110,13 +105,43 @@ public final class SocketTable {
   }
 
   /**
-   * Whether a port has a connection, or closed one recently. Those from the endpoint's own address
-   * are health checks or a sidecar's, and do not count.
+   * The connections to these TCP ports, or to all if there are none. Those from within the
+   * namespace are health checks or a sidecar's, and do not count.
    */
-  static boolean hasTcpClients(List<Integer> ports, long recentMillis) throws IOException {
-    return any(
-        "tcp",
-        row -> ports.contains(row.port()) && !row.fromItself() && row.wasOpenWithin(recentMillis));
+  static Connections clients(List<Integer> ports) throws IOException {
+    List<TcpSocket> sockets = TcpSocket.all();
+    Set<Integer> listening = new HashSet<>();
+    sockets.stream().filter(TcpSocket::listening).forEach(socket -> listening.add(socket.port()));
+    Map<InetAddress, Client> clients = new LinkedHashMap<>();
+    for (TcpSocket s : sockets) {
+      boolean watched =
+          ports.isEmpty() ? isInbound(s.port(), s.peerPort(), listening) : ports.contains(s.port());
+      boolean own = s.peer().equals(s.address()) || s.peer().isLoopbackAddress();
+      boolean active = s.owesResponse() || s.silentMillis() < Connections.IDLE_MILLIS;
+      if (watched && !own && !s.listening() && (active || s.established())) {
+        clients.merge(
+            s.peer(),
+            new Client(s.peer(), active ? 1 : 0, active ? 0 : 1),
+            (a, b) -> new Client(a.address(), a.active() + b.active(), a.idle() + b.idle()));
+      }
+    }
+    return new Connections(
+        clients.values().stream()
+            .sorted(Comparator.comparingInt(Client::active).reversed())
+            .limit(Connections.MAX_CLIENTS)
+            .toList(),
+        netAccepts());
+  }
+
+  private static long netAccepts() throws IOException {
+    // A line of names precedes the line of values.
+    List<List<String>> tcp =
+        Files.readAllLines(TABLES.resolve("snmp")).stream()
+            .filter(line -> line.startsWith("Tcp:"))
+            .map(line -> List.of(line.split(" ", -1)))
+            .toList();
+    return Long.parseLong(tcp.getLast().get(tcp.getFirst().indexOf("PassiveOpens")))
+        - Long.parseLong(tcp.getLast().get(tcp.getFirst().indexOf("ActiveOpens")));
   }
 
   /** Omits connections within the namespace. Throws if there are too many peers to hold. */
@@ -174,12 +199,15 @@ public final class SocketTable {
   private static ConntrackEntry.Flow flow(Row row, Set<Integer> listening) {
     IpPort local = new IpPort(address(row.address()), row.port());
     IpPort remote = new IpPort(address(row.peer()), row.peerPort());
-    // A draining server has closed its listener.
-    boolean inbound =
-        listening.contains(row.port())
-            || (row.port() < FIRST_EPHEMERAL_PORT && row.peerPort() >= FIRST_EPHEMERAL_PORT);
+    boolean inbound = isInbound(row.port(), row.peerPort(), listening);
     return new ConntrackEntry.Flow(
         PortRange.Protocol.TCP.number(), inbound ? remote : local, inbound ? local : remote);
+  }
+
+  private static boolean isInbound(int port, int peerPort, Set<Integer> listening) {
+    // A draining server has closed its listener.
+    return listening.contains(port)
+        || (port < FIRST_EPHEMERAL_PORT && peerPort >= FIRST_EPHEMERAL_PORT);
   }
 
   /**

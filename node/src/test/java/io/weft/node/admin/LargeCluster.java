@@ -221,6 +221,7 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
                         states.get(Math.min(n, 2)),
                         n == 3 ? 5 : 1,
                         n > 2,
+                        null,
                         null))
             .toList();
     return page(

@@ -143,7 +143,8 @@ class EndpointJournalTest {
                     PortRange.Protocol.UDP, new HostPort(IpAddress.parse("::"), 5353), 53)),
             true,
             new NatFamilies(true, false),
-            List.of(7));
+            List.of(7),
+            true);
     LocalState state =
         LocalState.NONE.with(
             List.of(

@@ -61,6 +61,7 @@ import io.weft.overlay.agent.scopes.AbsenceController;
 import io.weft.overlay.agent.scopes.RenewalController;
 import io.weft.overlay.agent.scopes.ScopeAudit;
 import io.weft.overlay.agent.scopes.ScopeController;
+import io.weft.overlay.agent.services.DrainController;
 import io.weft.overlay.agent.services.HealthController;
 import io.weft.overlay.agent.services.PublishController;
 import io.weft.overlay.agent.services.ServiceController;
@@ -118,7 +119,8 @@ final class Controllers {
     var plans =
         new PlanController(
             cluster, tunnels, takeover, endpoints, paths, confirmations, renewal::expiry);
-    var health = new HealthController(cluster, endpoints);
+    var drains = new DrainController(cluster, endpoints);
+    var health = new HealthController(cluster, endpoints, drains);
     var labels = new LabelIndex(cluster, endpoints);
     return List.of(
         new LoadController(cluster.context()),
@@ -184,6 +186,7 @@ final class Controllers {
         new PolicyController(cluster),
         new PublishController(cluster, endpoints),
         new DeclaredRouteController(cluster, endpoints),
+        drains,
         labels,
         new LabelServiceController(cluster, labels),
         new LabelProblems(cluster, labels),

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +56,17 @@ record EndpointIndex(
   /**
    * What a name means on the host {@code self}: its own endpoints if the name is host-local, else
    * those on the preferred hosts, else all. A label hides only its own endpoint from other hosts,
-   * so no host can withdraw another's names.
+   * so no host can withdraw another's names. Only the {@link #readiness readiest} count.
    *
    * @param declared whether the network makes the name host-local
+   * @param client the address of the container that asks, if it is known
    */
   List<EndpointRecord> visible(
-      String name, @Nullable NodeId self, boolean declared, Set<NodeId> preferred) {
+      String name,
+      @Nullable NodeId self,
+      boolean declared,
+      Set<NodeId> preferred,
+      @Nullable InetAddress client) {
     var matches = byName.get(name);
     if (matches == null) {
       return List.of();
@@ -85,10 +91,28 @@ record EndpointIndex(
         }
       }
     }
-    if (local) {
-      return own;
+    boolean peer = client != null && own.stream().anyMatch(e -> e.ips().contains(client));
+    ToIntFunction<EndpointRecord> rank =
+        e -> peer && e.ips().contains(client) ? 0 : readiness(e, peer);
+    List<EndpointRecord> candidates = local ? own : all;
+    int best = candidates.stream().mapToInt(rank).min().orElse(0);
+    candidates.removeIf(e -> rank.applyAsInt(e) > best);
+    nearby.removeIf(e -> rank.applyAsInt(e) > best);
+    return local || nearby.isEmpty() ? candidates : nearby;
+  }
+
+  /**
+   * Ranks the endpoints of a name: ready, then draining, which still serves, then the others. A
+   * name thus never disappears, which would send its queries upstream.
+   *
+   * @param peer whether the client has the name too. Clustered replicas must find each other before
+   *     they can pass a health check
+   */
+  private static int readiness(EndpointRecord endpoint, boolean peer) {
+    if (WeftLabels.isDraining(endpoint.labels())) {
+      return 1;
     }
-    return nearby.isEmpty() ? all : nearby;
+    return peer || !endpoint.labels().containsKey(WeftLabels.STATE) ? 0 : 2;
   }
 
   Stream<EndpointRecord> all() {

@@ -4,6 +4,7 @@ import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.Service;
@@ -26,8 +27,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one network. Names are relative to {@code NETWORK.weft}. */
-record NetworkZone(Network network, EndpointIndex index, Preferences preferences) {
+/**
+ * The records of one network. Names are relative to {@code NETWORK.weft}.
+ *
+ * @param client the address of the container that it serves, if that is known
+ */
+record NetworkZone(
+    Network network, EndpointIndex index, Preferences preferences, @Nullable InetAddress client) {
   /** Keeps a wide port range from crowding the other replicas out of a response. */
   private static final int MAX_SRV_PER_ENDPOINT = 64;
 
@@ -39,6 +45,12 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
   private static final Pattern PROTOCOL = Pattern.compile("_(tcp|udp|sctp)(\\..+)?");
   private static final Pattern NAMED_PORT =
       Pattern.compile("_([a-z0-9-]+)\\._(tcp|udp|sctp)(?:\\.(.+))?");
+
+  /** This zone for a container with these networks. */
+  NetworkZone servedTo(List<Attachment> attachments) {
+    var address = attachments.stream().map(Attachment::address).filter(this::contains).findFirst();
+    return new NetworkZone(network, index, preferences, address.orElse(null));
+  }
 
   /** The records of a name, or null if no endpoint has that name. */
   @Nullable Lookup lookup(String name, QueryType type) {
@@ -70,7 +82,7 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
   }
 
   private List<EndpointRecord> visible(String name, Set<NodeId> preferred) {
-    return index.visible(name, preferences.self(), isDeclaredHostLocal(name), preferred);
+    return index.visible(name, preferences.self(), isDeclaredHostLocal(name), preferred, client);
   }
 
   private boolean isDeclaredHostLocal(String name) {
@@ -132,7 +144,7 @@ record NetworkZone(Network network, EndpointIndex index, Preferences preferences
     Service service = owner == null ? null : balanced(owner);
     Stream<EndpointRecord> endpoints;
     if (owner == null) {
-      endpoints = index.all();
+      endpoints = index.all().filter(e -> !WeftLabels.isDraining(e.labels()));
     } else if (service != null) {
       endpoints = preferences.tasks().getOrDefault(owner, List.of()).stream();
     } else if (owner.startsWith(TASKS)) {

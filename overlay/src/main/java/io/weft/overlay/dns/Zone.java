@@ -69,7 +69,8 @@ public final class Zone {
                     new NetworkZone(
                         network,
                         Objects.requireNonNull(indexes.get(network.id())),
-                        Preferences.NONE))
+                        Preferences.NONE,
+                        null))
             .toList(),
         live);
   }
@@ -90,7 +91,7 @@ public final class Zone {
   public Zone with(Preferences preferences) {
     return new Zone(
         networks.stream()
-            .map(zone -> new NetworkZone(zone.network(), zone.index(), preferences))
+            .map(zone -> new NetworkZone(zone.network(), zone.index(), preferences, null))
             .toList(),
         endpoints);
   }
@@ -104,7 +105,7 @@ public final class Zone {
 
   /** This zone for a container whose engine searches these networks, in this order. */
   public Zone searchedAs(List<Attachment> attachments) {
-    return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, true), false);
+    return servedTo(attachments, true);
   }
 
   /**
@@ -112,7 +113,12 @@ public final class Zone {
    * engine's resolver.
    */
   public Zone replacingEngine(List<Attachment> attachments) {
-    return new Zone(networks, endpoints, SearchOrder.of(attachments, networks, false), false);
+    return servedTo(attachments, false);
+  }
+
+  private Zone servedTo(List<Attachment> attachments, boolean engine) {
+    List<NetworkZone> own = networks.stream().map(zone -> zone.servedTo(attachments)).toList();
+    return new Zone(own, endpoints, SearchOrder.of(attachments, own, engine), false);
   }
 
   /** This zone with only the reverse names under {@code .weft}, as a host resolves no others. */

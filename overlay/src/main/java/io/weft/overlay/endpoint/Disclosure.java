@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class Disclosure {
   private final EndpointHost host;
   private final Map<String, Withheld> withheld = new TreeMap<>();
   private Map<String, String> overLimit = Map.of();
+  private Set<String> draining = Set.of();
   private boolean registryChanged;
 
   /** Null until a label is withheld, so that other hosts do no work. */
@@ -85,6 +87,13 @@ final class Disclosure {
   /** Sets the value of {@link WeftLabels#OVER_LIMIT}, by endpoint ID. */
   void overLimit(Map<String, String> byEndpoint) {
     overLimit = byEndpoint;
+  }
+
+  /** Sets the IDs of the drained endpoints, and returns whether they have changed. */
+  boolean draining(Set<String> ids) {
+    boolean changed = !ids.equals(draining);
+    draining = ids;
+    return changed;
   }
 
   void forget(String id) {
@@ -142,6 +151,9 @@ final class Disclosure {
       labels.put(WeftLabels.RUNTIME, runtime.name().toLowerCase(Locale.ROOT));
     } else if (endpoint.isContainer() && endpoint.owner().isPlugin()) {
       labels.put(WeftLabels.RUNTIME, "container");
+    }
+    if (draining.contains(endpoint.record().id())) {
+      labels.put(WeftLabels.STATE, WeftLabels.DRAINING);
     }
     String mapped =
         PublishedPort.label(

@@ -10,6 +10,7 @@ import io.weft.vxlan.desired.RoutedEndpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The control plane's entry to this host's endpoints. {@link Lifecycle} lists the transitions. */
@@ -268,6 +269,22 @@ public final class EndpointController implements LifecycleView {
     if (endpoint != null && !endpoint.options().failedChecks().equals(checks)) {
       table.put(endpoint.with(endpoint.options().failing(checks)));
       table.save();
+    }
+  }
+
+  /** Saves whether {@code weft drain} has taken a published endpoint out of service. */
+  public void drained(String id, boolean drained) {
+    LocalEndpoint endpoint = table.published().get(id);
+    if (endpoint != null && endpoint.options().drained() != drained) {
+      table.put(endpoint.with(endpoint.options().withDrained(drained)));
+      table.save();
+    }
+  }
+
+  /** Tells the cluster which endpoints are draining, by ID. */
+  public void draining(Set<String> ids) {
+    if (table.disclosure().draining(ids)) {
+      table.disclose();
     }
   }
 

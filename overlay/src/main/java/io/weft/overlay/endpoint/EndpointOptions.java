@@ -14,6 +14,7 @@ import java.util.List;
  * @param portMappings ports of the host that are forwarded to it
  * @param ipv4Only whether the gateway ignores its IPv6 address
  * @param failedChecks the IDs of the health checks that found it unhealthy, for the next agent
+ * @param drained whether {@code weft drain} took it out of service
  */
 public record EndpointOptions(
     boolean dns,
@@ -22,7 +23,8 @@ public record EndpointOptions(
     List<PortMapping> portMappings,
     boolean ipv4Only,
     NatFamilies nat,
-    List<Integer> failedChecks) {
+    List<Integer> failedChecks,
+    boolean drained) {
   /** The interface alone. */
   public static final EndpointOptions NONE = new EndpointOptions(false, false);
 
@@ -37,12 +39,25 @@ public record EndpointOptions(
       boolean defaultRoute,
       List<IpPrefix> allowedAddresses,
       List<PortMapping> portMappings) {
-    this(dns, defaultRoute, allowedAddresses, portMappings, false, NatFamilies.ALL, List.of());
+    this(
+        dns,
+        defaultRoute,
+        allowedAddresses,
+        portMappings,
+        false,
+        NatFamilies.ALL,
+        List.of(),
+        false);
   }
 
   EndpointOptions failing(List<Integer> checks) {
     return new EndpointOptions(
-        dns, defaultRoute, allowedAddresses, portMappings, ipv4Only, nat, checks);
+        dns, defaultRoute, allowedAddresses, portMappings, ipv4Only, nat, checks, drained);
+  }
+
+  EndpointOptions withDrained(boolean now) {
+    return new EndpointOptions(
+        dns, defaultRoute, allowedAddresses, portMappings, ipv4Only, nat, failedChecks, now);
   }
 
   /** Options without port mappings. */

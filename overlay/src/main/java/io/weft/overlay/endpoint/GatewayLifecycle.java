@@ -92,7 +92,8 @@ final class GatewayLifecycle {
                 request.ports(),
                 request.ipv4Only(),
                 request.nat(),
-                old.failedChecks()));
+                old.failedChecks(),
+                old.drained()));
     if (after.equals(before) || after.netns().isEmpty()) {
       table.put(after); // the join that follows saves it
       request.reply().done(after);

@@ -40,6 +40,12 @@ public record LocalEndpoint(
         || (owner.runtime() == Owner.Kind.CNI && !record.labels().containsKey(WeftLabels.POD));
   }
 
+  /** Whether the other is this endpoint, or another of the same container. */
+  public boolean sharesContainer(LocalEndpoint other) {
+    return record.id().equals(other.record.id())
+        || (isContainer() && other.isContainer() && !netns.isEmpty() && netns.equals(other.netns));
+  }
+
   /** Whether it belongs to a Docker container whose default route may lead to Weft's gateway. */
   public boolean usesDockerGateway() {
     return owner.isEngine() && options.defaultRoute();

@@ -123,7 +123,8 @@ public final class MetadataBudget {
     }
     WeftLabels.LIMITS.forEach(key -> keep(labels, key, all.get(key)));
     keep(labels, WeftLabels.HOST_LOCAL, all.get(WeftLabels.HOST_LOCAL));
-    Stream.of(WeftLabels.PUBLISHED_PORTS, WeftLabels.NO_ROUTE, PolicyLabels.UNKNOWN)
+    Stream.of(
+            WeftLabels.PUBLISHED_PORTS, WeftLabels.NO_ROUTE, WeftLabels.STATE, PolicyLabels.UNKNOWN)
         .filter(key -> all.get(key) != null)
         .forEach(key -> labels.put(key, all.get(key)));
     return labels;

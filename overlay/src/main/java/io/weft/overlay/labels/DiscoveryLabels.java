@@ -2,6 +2,7 @@ package io.weft.overlay.labels;
 
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.LabelGroup;
+import io.weft.overlay.records.WeftLabels;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,6 +128,7 @@ public final class DiscoveryLabels {
     byName.forEach(
         (name, labels) -> {
           find(e.labels(), NETWORK).ifPresent(network -> labels.put(NETWORK, network));
+          labels.compute(WeftLabels.STATE, (key, _) -> e.labels().get(key));
           String admitted = carrier.host().grant().scope().matchesName(name) ? name : "";
           sidecars.add(
               new Labelled(

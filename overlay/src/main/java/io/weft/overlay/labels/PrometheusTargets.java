@@ -3,6 +3,7 @@ package io.weft.overlay.labels;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.records.PublicLabels;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +31,10 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
       try {
         Map<String, String> settings = source.read(LabelGroup.PROMETHEUS);
         if (Literals.bool(settings.getOrDefault("scrape", "false"))
-            .orElseThrow(
-                () -> new IllegalArgumentException("prometheus.io/scrape must be true or false"))) {
+                .orElseThrow(
+                    () ->
+                        new IllegalArgumentException("prometheus.io/scrape must be true or false"))
+            && !WeftLabels.isDraining(source.endpoint().labels())) {
           groups.add(group(source, settings, redact));
         }
       } catch (IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import static io.weft.overlay.labels.TraefikName.SERVICES;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.records.RecordLimits;
+import io.weft.overlay.records.WeftLabels;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,9 +46,12 @@ final class TraefikContainer {
     admitsWorkers = labels.flag("weft.workers");
     defaultName = defaultName(source);
     defaultRule = query.defaultRule().apply(defaultName, source.endpoint().name());
-    String state = source.endpoint().labels().get(DiscoveryLabels.STATE);
+    String state =
+        WeftLabels.isDraining(source.endpoint().labels())
+            ? WeftLabels.DRAINING
+            : source.endpoint().labels().get(DiscoveryLabels.STATE);
     ready = state == null;
-    if (state != null) {
+    if (state != null && !state.equals(WeftLabels.DRAINING)) {
       omissions.add("it gets no requests while it is " + InputText.excerpt(state));
     }
     if (!labels.flag("enable")

@@ -41,9 +41,17 @@ public final class WeftLabels {
   /** Changes whenever the discovery labels do that the endpoint's host withholds from gossip. */
   public static final String DISCOVERY_VERSION = "weft.discovery.version";
 
+  /**
+   * Why an endpoint should get no new clients: {@code starting}, {@code unhealthy} or {@code
+   * draining}. A ready endpoint lacks the label.
+   */
+  public static final String STATE = "weft.state";
+
+  public static final String DRAINING = "draining";
+
   /** The labels by which Weft describes an endpoint. A user's own never replace them. */
   public static final List<String> DERIVED =
-      List.of(PUBLISHED_PORTS, RUNTIME, NO_ROUTE, OVER_LIMIT, DISCOVERY_VERSION);
+      List.of(PUBLISHED_PORTS, RUNTIME, NO_ROUTE, OVER_LIMIT, DISCOVERY_VERSION, STATE);
 
   public static final String KUBERNETES = "weft.kubernetes.";
 
@@ -74,6 +82,7 @@ public final class WeftLabels {
                   NO_ROUTE,
                   OVER_LIMIT,
                   DISCOVERY_VERSION,
+                  STATE,
                   NODE_ADDRESSES))
           .toList();
 
@@ -161,6 +170,11 @@ public final class WeftLabels {
   /** Whether an endpoint's names resolve to it only on its own host. */
   public static boolean isHostLocal(Map<String, String> labels) {
     return "true".equals(labels.get(HOST_LOCAL));
+  }
+
+  /** Whether an endpoint is drained, or its container is stopping. */
+  public static boolean isDraining(Map<String, String> labels) {
+    return DRAINING.equals(labels.get(STATE));
   }
 
   private static boolean isUnknown(String key) {

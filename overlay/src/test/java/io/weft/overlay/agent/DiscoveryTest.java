@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.labels.LabelIndex;
+import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.labels.DiscoveryQuery;
 import io.weft.overlay.labels.Labelled;
+import io.weft.overlay.labels.PrometheusTargets;
 import io.weft.overlay.labels.TraefikConfig;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.LabelGroup;
@@ -82,6 +84,28 @@ final class DiscoveryTest {
     world.get(3).crash();
     world.run(60_000);
     assertThat(servers("wiki")).contains(wiki).doesNotContain(shop, replica);
+  }
+
+  @Test
+  void aDrainedReplicaLeavesTraefikAndPrometheusWithoutAWarning() {
+    grow(2);
+    SortedMap<String, String> labels = labels("http.routers.shop.rule=Host(`shop`)");
+    labels.putAll(Map.of("prometheus.io/scrape", "true", "prometheus.io/port", "80"));
+    String kept = attach(1, "app", labels);
+    String drained = attach(2, "app", labels);
+    assertThat(servers("shop")).contains(kept, drained);
+
+    String id = world.get(2).core().ownRecords().getFirst().id();
+    world.get(2).put(new ServiceInput.SetDrained(List.of(id), true, new Answer<>()));
+    world.run(1_000);
+    assertThat(servers("shop")).contains(kept).doesNotContain(drained);
+    assertThat(traefik(Map.of()).rejections()).isEmpty();
+    PrometheusTargets targets =
+        PrometheusTargets.of(
+            world.get(1).core().labelledEndpoints(LabelGroup.PROMETHEUS),
+            DiscoveryQuery.parse(LabelGroup.PROMETHEUS, Map.of()),
+            (_, value) -> value);
+    assertThat(targets.groups()).flatMap(PrometheusTargets.Group::targets).containsExactly(kept);
   }
 
   @Test

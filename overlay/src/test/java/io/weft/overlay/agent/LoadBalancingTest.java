@@ -12,6 +12,7 @@ import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.BackendSetting;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HealthCheck;
@@ -23,7 +24,9 @@ import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.overlay.registry.services.ServiceCommands;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
+import io.weft.overlay.service.Backend;
 import io.weft.overlay.service.BackendState;
+import io.weft.overlay.service.Connections;
 import io.weft.vxlan.desired.Frontend;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -185,7 +188,7 @@ final class LoadBalancingTest {
   void aRestartChangesNoRotationAndKeepsTheSettings() {
     set("web", 1, 3, false);
     set("web", 3, 0, true);
-    world.run(5_000);
+    world.run(10_000);
     world.get(2).restart();
     for (int i = 0; i < 300; i++) {
       world.run(10);
@@ -218,6 +221,100 @@ final class LoadBalancingTest {
     assertEveryHostUses(1, 3);
     world.run(7_000);
     assertEveryHostUses(1, 2, 3);
+  }
+
+  @Test
+  void aDrainInOneServiceCoversTheOthersAndTheEndpointsRecord() {
+    create("other", null, Frontend.Algorithm.ROUND_ROBIN).granted();
+    set("web", 2, 0, true);
+    world.run(1_000);
+    assertThat(slots(1, "other")).containsExactly(1, 3);
+    assertThat(labelsAtHost1(2)).containsEntry(WeftLabels.STATE, "draining");
+    set("web", 2, 0, false);
+    world.run(1_000);
+    assertThat(slots(1, "other")).containsExactly(1, 2, 3);
+    assertThat(labelsAtHost1(2)).isEqualTo(WEB);
+  }
+
+  @Test
+  void aLocalDrainNeedsNoQuorumAndSurvivesARestart() {
+    world.network.cut(2);
+    world.run(10_000);
+    drainOnHost2(true);
+    assertThat(slots(2, "web")).doesNotContain(2);
+    world.network.heal();
+    world.run(30_000);
+    world.get(2).restart();
+    for (int i = 0; i < 300; i++) {
+      world.run(10);
+      assertThat(slots(1, "web")).containsExactly(1, 3);
+      assertThat(labelsAtHost1(2)).containsEntry(WeftLabels.STATE, "draining");
+    }
+    drainOnHost2(false);
+    world.run(2_000);
+    assertEveryHostUses(1, 2, 3);
+  }
+
+  @Test
+  void aDrainDoesNotReachTheReplacementOfTheSameName() {
+    drainOnHost2(true);
+    world.get(2).put(new HostInput.Vanished(backends.get(1).id()));
+    world.run(1_000);
+    AttachOrder order =
+        new AttachOrder(world.order("blue").id(), "blue", "/netns/web", "eth0", null, "web2", WEB);
+    backends.set(1, world.await(world.attaching(2, order)).granted().record());
+    world.run(2_000);
+    assertThat(slots(1, "web")).containsExactlyInAnyOrder(1, 2, 3);
+    assertThat(labelsAtHost1(2)).isEqualTo(WEB);
+  }
+
+  @Test
+  void aDrainWaitsForCachesActiveClientsAndUnseenConnectionsButNotForIdleOnes() {
+    InetAddress proxy = backends.getFirst().ips().getFirst();
+    drainOnHost2(true);
+    world.run(7_000);
+    assertThat(stateAtHost1(2)).as("a proxy may poll only now").isEqualTo(BackendState.DRAINING);
+
+    var busy = List.of(new Connections.Client(proxy, 1, 2));
+    world.get(2).connections = new Connections(busy, 0);
+    world.run(20_000);
+    assertThat(stateAtHost1(2)).isEqualTo(BackendState.DRAINING);
+    assertThat(services(1).healthOf(world.get(2).id, backends.get(1).id()).clients())
+        .isEqualTo(busy);
+
+    var pooled = List.of(new Connections.Client(proxy, 0, 3));
+    for (int accepts = 1; accepts <= 5; accepts++) {
+      world.get(2).connections = new Connections(pooled, accepts);
+      world.run(2_000);
+      assertThat(stateAtHost1(2)).isEqualTo(BackendState.DRAINING);
+    }
+    world.run(3_000);
+    assertThat(stateAtHost1(2)).isEqualTo(BackendState.DRAINED);
+
+    world.get(2).failing.add(backends.get(1).id());
+    world.run(2_000);
+    assertThat(stateAtHost1(2)).as("its sockets are unknown").isEqualTo(BackendState.DRAINING);
+  }
+
+  private void drainOnHost2(boolean drained) {
+    Answer<Boolean> answer = new Answer<>();
+    world.get(2).put(new ServiceInput.SetDrained(List.of(backends.get(1).id()), drained, answer));
+    assertThat(world.await(answer).granted()).isTrue();
+  }
+
+  private BackendState stateAtHost1(int backend) {
+    return seenAtHost1(backend).state();
+  }
+
+  private Map<String, String> labelsAtHost1(int backend) {
+    return seenAtHost1(backend).endpoint().labels();
+  }
+
+  private Backend seenAtHost1(int backend) {
+    return services(1).backends("web").stream()
+        .filter(b -> b.endpoint().id().equals(backends.get(backend - 1).id()))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

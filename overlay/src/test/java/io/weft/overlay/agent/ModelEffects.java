@@ -231,7 +231,7 @@ final class ModelEffects implements HostEffects {
   public void probeBackend(ProbeOrder order) {
     String failure = host.failing.contains(order.endpointId()) ? "refused" : null;
     host.world.clock.afterMillis(
-        1, () -> host.putIn(life, new ServiceInput.Probed(order, failure)));
+        1, () -> host.putIn(life, new ServiceInput.Probed(order, failure, host.connections)));
   }
 
   @Override

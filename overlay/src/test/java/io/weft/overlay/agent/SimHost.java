@@ -24,6 +24,7 @@ import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EpochLogs;
 import io.weft.overlay.registry.machine.RegistryMachine;
 import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.service.Connections;
 import io.weft.raft.RaftRuntime;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.NodeId;
@@ -56,6 +57,9 @@ final class SimHost {
 
   /** Endpoints whose probes fail, by ID. */
   final Set<String> failing = new TreeSet<>();
+
+  /** What the probe of a drain finds. */
+  Connections connections = Connections.NONE;
 
   Predicate<HostProbe> probeSucceeds = _ -> false;
 

@@ -12,6 +12,7 @@ import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
 import io.weft.security.identity.NodeId;
@@ -50,6 +51,52 @@ final class ZoneTest {
   void listsEachReplicaOnce() {
     assertThat(records(zone, "web", A))
         .containsExactlyInAnyOrder(address("10.1.0.1"), address("10.1.0.2"));
+  }
+
+  @Test
+  void aSharedNameListsItsReadiestEndpointsAndAnOwnNameAlwaysResolves() {
+    EndpointRecord starting = in("starting", endpoint(1, 2, "new", "web"));
+    EndpointRecord draining = in("draining", endpoint(1, 3, "old", "web"));
+    EndpointRecord unhealthy = in("unhealthy", endpoint(1, 4, "bad", "web"));
+    Zone all = zoneOf(endpoint(1, 1, "good", "web"), starting, draining, unhealthy);
+    for (String name : List.of("web", "web.blue", "web.blue.weft")) {
+      assertThat(records(all, name, A)).containsExactly(address("10.1.0.1"));
+    }
+    assertThat(records(all, "web", SRV)).isEqualTo(records(all, "good", SRV));
+    assertThat(records(all, "new", A)).containsExactly(address("10.1.0.2"));
+    assertThat(records(all, "old", A)).containsExactly(address("10.1.0.3"));
+    assertThat(records(zoneOf(starting, draining), "web", A)).containsExactly(address("10.1.0.3"));
+    assertThat(records(zoneOf(starting, unhealthy), "web", A)).hasSize(2);
+  }
+
+  @Test
+  void aReplicaFindsItsPeersBeforeTheyAreReady() {
+    EndpointRecord self = in("starting", endpoint(1, 2, "b", "db"));
+    Zone own =
+        zoneOf(
+                endpoint(1, 1, "a", "db"),
+                self,
+                in("starting", endpoint(1, 3, "c", "db")),
+                in("draining", endpoint(1, 4, "d", "db")))
+            .with(new Preferences(Map.of(), Map.of(), Set.of(), Map.of(), Map.of(), HOST))
+            .searchedAs(
+                List.of(
+                    new Attachment(
+                        "blue",
+                        self.ips().getFirst(),
+                        Map.of(),
+                        Map.of(),
+                        false,
+                        false,
+                        List.of())));
+    for (String name : List.of("db", "db.blue.weft")) {
+      assertThat(records(own, name, A))
+          .containsExactlyInAnyOrder(address("10.1.0.1"), address("10.1.0.2"), address("10.1.0.3"));
+    }
+  }
+
+  private static EndpointRecord in(String state, EndpointRecord endpoint) {
+    return endpoint.withLabels(new TreeMap<>(Map.of(WeftLabels.STATE, state)));
   }
 
   @Test

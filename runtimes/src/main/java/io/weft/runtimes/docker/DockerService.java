@@ -294,10 +294,10 @@ public final class DockerService implements AutoCloseable {
     }
     dns.describe(table.sandboxes(engine.nameServers()));
     router.reconcile(table);
-    health.report(table);
+    var states = health.report(table);
     shared.check(table);
     boolean listed = discovered.reconcile(table);
-    return containers.reconcile(table) && listed;
+    return containers.reconcile(table, states) && listed;
   }
 
   /** Stops changing the host, which is out of its cluster. */

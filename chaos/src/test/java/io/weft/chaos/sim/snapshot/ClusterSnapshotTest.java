@@ -186,7 +186,7 @@ final class ClusterSnapshotTest {
             .map(
                 state ->
                     new BackendView(
-                        "e", "e", "fd00::1", host(state, null, null), state, 1, true, null))
+                        "e", "e", "fd00::1", host(state, null, null), state, 1, true, null, null))
             .toList();
     services.add(
         new ServiceView("web", "shop_default", "fd00::2", null, null, null, backends, null));

@@ -4,6 +4,8 @@ import io.weft.node.api.view.AttachRequest;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.CaRotationView;
+import io.weft.node.api.view.DrainRequest;
+import io.weft.node.api.view.DrainsView;
 import io.weft.node.api.view.EndpointView;
 import io.weft.node.api.view.EndpointsView;
 import io.weft.node.api.view.ErrorView;
@@ -249,6 +251,11 @@ public final class ApiClient {
   /** Drains, restores or reweights a backend. */
   public BackendView setBackend(String service, BackendRequest request) {
     return call("POST", "/v1/services/" + encoded(service), request, BackendView.class);
+  }
+
+  /** Drains or restores containers of this host, or reads their state. */
+  public DrainsView drain(DrainRequest request) {
+    return call("POST", "/v1/drains", request, DrainsView.class);
   }
 
   /** Removes a service. */

@@ -20,7 +20,7 @@ final class GroupedHelp {
           new Group("Setup", "up down restart init join agent leave token config"),
           new Group(
               "Network",
-              "apply diff export network networks endpoints attach detach expose unexpose route dns service discovery policy identity flows leases ipam"),
+              "apply diff export network networks endpoints attach detach expose unexpose route dns service drain undrain discovery policy identity flows leases ipam"),
           new Group(
               "Troubleshooting",
               "status top verify explain ping doctor tunnels peers rtt flows events report"),

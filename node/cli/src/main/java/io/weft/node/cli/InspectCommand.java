@@ -61,6 +61,10 @@ final class InspectCommand extends AgentCall<JsonNode> {
           "no %s '%s'%s (see 'weft %s')"
               .formatted(type.singular(), name, Suggestions.didYouMean(name, known), type.plural));
     }
+    // Only this host's endpoints have a runtime.
+    if (type == ResourceType.ENDPOINT && found.stream().anyMatch(e -> e.hasNonNull("runtime"))) {
+      found = found.stream().filter(e -> e.hasNonNull("runtime")).toList();
+    }
     if (found.size() > 1) {
       throw new ApiException(
           ErrorKind.USAGE,

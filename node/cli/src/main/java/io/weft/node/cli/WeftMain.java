@@ -38,6 +38,7 @@ import io.weft.node.cli.policies.FlowsCommand;
 import io.weft.node.cli.policies.PolicyCommand;
 import io.weft.node.cli.registry.VotersCommand;
 import io.weft.node.cli.services.DiscoveryCommand;
+import io.weft.node.cli.services.DrainCommand;
 import io.weft.node.cli.services.ServiceCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -183,6 +184,8 @@ public final class WeftMain extends CommandGroup {
         new DashboardCommand(),
         new NetworkCommand(),
         new ServiceCommand(),
+        new DrainCommand.Begin(),
+        new DrainCommand.End(),
         new PolicyCommand(),
         new IdentityCommand(),
         new FlowsCommand(),

@@ -98,6 +98,7 @@ public final class EndpointViews {
       EndpointRecord record, @Nullable LocalEndpoint local) {
     SortedMap<String, String> labels =
         new TreeMap<>(local == null ? record.labels() : local.record().labels());
+    labels.compute(WeftLabels.STATE, (key, _) -> record.labels().get(key));
     labels
         .keySet()
         .removeAll(List.of(WeftLabels.RUNTIME, WeftLabels.NO_ROUTE, WeftLabels.DISCOVERY_VERSION));

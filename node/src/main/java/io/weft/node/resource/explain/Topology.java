@@ -4,6 +4,7 @@ import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.agent.query.PolicyQueries;
+import io.weft.overlay.records.EndpointNames;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Lease;
@@ -34,7 +35,6 @@ record Topology(
     List<Host> hosts,
     Collection<WorkloadIdentity> identities) {
   private static final int MIN_ID_PREFIX = 4;
-  private static final int DOCKER_SHORT_ID = 12;
 
   static Topology of(PolicyQueries core) {
     Map<NodeId, List<EndpointRecord>> endpoints = core.lastKnownEndpoints();
@@ -58,8 +58,8 @@ record Topology(
   }
 
   /**
-   * The targets that a name, address, alias or ID may mean. Hosts win over endpoints, and live ones
-   * over failed.
+   * The targets that a name, address, alias or ID may mean. Hosts win over endpoints, this host's
+   * endpoints over their namesakes, and live ones over failed.
    */
   List<Target> resolve(String text) {
     Optional<IpAddress> address = address(text);
@@ -68,7 +68,7 @@ record Topology(
         List.of(
             t -> t.endpoint() == null && t.name().equals(text),
             t -> address.isPresent() && t.addresses().contains(address.get()),
-            t -> isNamed(t, t.name(), text),
+            t -> isNamed(t, t.name(), text) && !isShadowed(t),
             t ->
                 t.endpoint() != null
                     && t.endpoint().aliases().stream().anyMatch(alias -> isNamed(t, alias, text)),
@@ -121,6 +121,15 @@ record Topology(
     return services.stream().anyMatch(s -> s.addresses().contains(address) && isOn(client, s));
   }
 
+  private boolean isShadowed(Target target) {
+    List<EndpointRecord> own =
+        targets.stream()
+            .filter(t -> t.host().id().equals(self))
+            .flatMap(t -> Stream.ofNullable(t.endpoint()))
+            .toList();
+    return target.endpoint() != null && EndpointNames.isShadowed(target.endpoint(), own);
+  }
+
   private boolean isNamed(Target target, String name, String text) {
     return text.contains(name) && isNamed(networkName(target), name, text);
   }
@@ -130,18 +139,11 @@ record Topology(
         .contains(text);
   }
 
-  /**
-   * Whether the text matches the target's ID. Docker gives a container its short ID as an alias.
-   */
   private static boolean hasId(Target target, String text) {
     EndpointRecord endpoint = target.endpoint();
-    if (endpoint == null) {
-      return target.host().id().hex().startsWith(text);
-    }
-    String shortId = text.substring(0, Math.min(text.length(), DOCKER_SHORT_ID));
-    return endpoint.id().startsWith(text)
-        || endpoint.aliases().stream()
-            .anyMatch(alias -> alias.startsWith(shortId) && alias.matches("\\p{XDigit}{12}"));
+    return endpoint == null
+        ? target.host().id().hex().startsWith(text)
+        : EndpointNames.hasId(endpoint, text);
   }
 
   static Optional<IpAddress> address(String text) {

@@ -11,6 +11,7 @@ import io.weft.overlay.policy.Party;
 import io.weft.overlay.policy.PolicyPath;
 import io.weft.overlay.policy.Ports;
 import io.weft.overlay.policy.Verdict;
+import io.weft.overlay.records.EndpointNames;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.ComposeSelector;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 record Explanations(
     List<EndpointRecord> endpoints,
     List<EndpointRecord> live,
+    List<EndpointRecord> own,
     List<Network> networks,
     List<Service> services,
     @Nullable String podNetwork) {
@@ -47,6 +49,7 @@ record Explanations(
     return new Explanations(
         byHost.stream().flatMap(List::stream).toList(),
         core.liveEndpoints().values().stream().flatMap(List::stream).toList(),
+        core.ownRecords(),
         core.registry().networks(),
         core.registry().services(),
         core.policyAdmission().podNetwork());
@@ -160,7 +163,7 @@ record Explanations(
                 e -> e.ips().contains(address.toInetAddress()),
                 e -> e.allowedAddresses().stream().anyMatch(prefix -> prefix.contains(address)))
             : List.of(
-                e -> e.name().equals(text),
+                e -> e.name().equals(text) && !EndpointNames.isShadowed(e, own),
                 e -> text.length() >= MIN_ID_PREFIX && e.id().startsWith(text),
                 e -> e.aliases().contains(text),
                 e ->

@@ -19,6 +19,8 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.RangeExchange;
 import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
+import io.weft.overlay.records.EndpointNames;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.BackendSetting;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.RegistryLimits;
@@ -28,13 +30,13 @@ import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.services.ServiceCommands;
+import io.weft.overlay.service.Backend;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves services and their backends. */
 public final class ServiceResource {
   private static final String NAME = "The service name.";
-  private static final int MIN_ID_PREFIX = 4;
 
   private final CoreClient calls;
 
@@ -108,7 +110,8 @@ public final class ServiceResource {
   @Route(
       value = "POST /v1/services/{service}",
       summary = "Drain, restore or reweight a backend",
-      description = "Applies on every host. Does not wait for connections to end.")
+      description =
+          "Applies on every host, and does not wait. A drain takes the container out of all services, DNS and discovery.")
   public CompletableFuture<BackendView> setBackend(
       @Param(name = "service", description = NAME) String name, BackendRequest request) {
     Integer weight = request.weight();
@@ -179,14 +182,12 @@ public final class ServiceResource {
   }
 
   private static BackendView backend(ServiceQueries core, Service service, String text) {
-    List<BackendView> all = service.isBalanced() ? ServiceViews.backends(core, service) : List.of();
-    List<BackendView> found =
-        all.stream()
-            .filter(
-                b ->
-                    b.name().equals(text)
-                        || b.ip().equals(text)
-                        || (text.length() >= MIN_ID_PREFIX && b.id().startsWith(text)))
+    List<EndpointRecord> all =
+        core.backends(service.name()).stream().map(Backend::endpoint).toList();
+    List<EndpointRecord> own = core.ownRecords().stream().filter(all::contains).toList();
+    List<EndpointRecord> found =
+        EndpointNames.find(all, text).stream()
+            .filter(e -> !(e.name().equals(text) && EndpointNames.isShadowed(e, own)))
             .toList();
     if (found.isEmpty()) {
       throw new ApiException(
@@ -200,6 +201,9 @@ public final class ServiceResource {
           "'%s' matches %d backends; use an address from 'weft service backends %s'"
               .formatted(text, found.size(), service.name()));
     }
-    return found.getFirst();
+    return ServiceViews.backends(core, service).stream()
+        .filter(backend -> backend.id().equals(found.getFirst().id()))
+        .findFirst()
+        .orElseThrow();
   }
 }

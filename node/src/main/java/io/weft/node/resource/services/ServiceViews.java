@@ -7,18 +7,22 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.BalancerView;
+import io.weft.node.api.view.ClientView;
 import io.weft.node.api.view.ServiceUpdate;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.SplitGroupView;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.format.ServiceOptions;
 import io.weft.overlay.input.InputText;
+import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.HealthCheck;
 import io.weft.overlay.registry.LabelSelector;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
 import io.weft.overlay.service.Backend;
+import io.weft.overlay.service.BackendState;
+import io.weft.overlay.service.Connections;
 import io.weft.overlay.service.Rotation;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.Frontend;
@@ -113,18 +117,44 @@ public final class ServiceViews {
     boolean counted = service.balancing().algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS;
     return all.stream()
         .map(
-            b ->
-                new BackendView(
-                    b.endpoint().id(),
-                    b.endpoint().name(),
-                    IpAddress.of(b.endpoint().ips().getFirst()).toString(),
-                    b.host().hex(),
-                    b.state().label(),
-                    b.weight(),
-                    active.contains(b),
-                    counted ? b.connections() : null))
+            b -> {
+              List<ClientView> clients = clients(core, core.clients(b));
+              boolean drained = !clients.isEmpty() || b.state() == BackendState.DRAINED;
+              int connections =
+                  drained
+                      ? clients.stream().mapToInt(c -> c.active() + c.idle()).sum()
+                      : b.connections();
+              return new BackendView(
+                  b.endpoint().id(),
+                  b.endpoint().name(),
+                  IpAddress.of(b.endpoint().ips().getFirst()).toString(),
+                  b.host().hex(),
+                  b.state().label(),
+                  b.weight(),
+                  active.contains(b),
+                  counted || drained ? connections : null,
+                  drained ? clients : null);
+            })
         .sorted(Comparator.comparing(BackendView::name))
         .toList();
+  }
+
+  /** Names the clients of a drained endpoint. */
+  static List<ClientView> clients(ServiceQueries core, List<Connections.Client> clients) {
+    return clients.stream().map(client -> client(core, client)).toList();
+  }
+
+  private static ClientView client(ServiceQueries core, Connections.Client client) {
+    String ip = IpAddress.of(client.address()).toString();
+    for (var host : core.lastKnownEndpointSnapshot().byHost().entrySet()) {
+      for (EndpointRecord e : host.getValue().values()) {
+        if (e.ips().contains(client.address())) {
+          String name = e.gateway() == null ? e.name() : "(gateway)";
+          return new ClientView(name, ip, host.getKey().hex(), client.active(), client.idle());
+        }
+      }
+    }
+    return new ClientView(null, ip, null, client.active(), client.idle());
   }
 
   private static BalancerView balancer(ServiceSpec spec) {

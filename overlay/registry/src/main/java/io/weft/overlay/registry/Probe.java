@@ -40,7 +40,7 @@ public sealed interface Probe {
     }
   }
 
-  /** Passes if none of these TCP ports has a connection, which ends draining. */
+  /** Lists the connections to these TCP ports, or to all if there are none, for a drain. */
   record Idle(List<Integer> ports) implements Probe {
     @Override
     public String toString() {

@@ -26,6 +26,11 @@ public interface EndpointQueries extends ClusterQueries {
     return source().get(LocalEndpoints.class).lifecycle().all();
   }
 
+  /** This host's published endpoints, as the cluster sees them. */
+  default List<EndpointRecord> ownRecords() {
+    return List.copyOf(source().get(LocalEndpoints.class).lifecycle().records().values());
+  }
+
   /** This host's endpoints in every stage, published or not. */
   default List<LocalEndpoint> allocations() {
     return lifecycle().known();

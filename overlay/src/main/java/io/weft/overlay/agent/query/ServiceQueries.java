@@ -2,6 +2,7 @@ package io.weft.overlay.agent.query;
 
 import io.weft.overlay.agent.labels.LabelIndex;
 import io.weft.overlay.agent.names.NameController;
+import io.weft.overlay.agent.services.DrainController;
 import io.weft.overlay.agent.services.ServiceController;
 import io.weft.overlay.endpoint.LabelUse;
 import io.weft.overlay.labels.Labelled;
@@ -10,6 +11,7 @@ import io.weft.overlay.records.LabelGroup;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.service.Backend;
+import io.weft.overlay.service.Connections;
 import io.weft.security.identity.NodeId;
 import io.weft.vxlan.desired.ServiceNetwork;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Load-balanced services, and discovery by label or name. */
-public interface ServiceQueries extends ClusterQueries {
+public interface ServiceQueries extends EndpointQueries {
   default List<Service> balancedServices() {
     return source().get(ServiceController.class).services();
   }
@@ -29,6 +31,19 @@ public interface ServiceQueries extends ClusterQueries {
 
   default List<Backend> backends(String service) {
     return source().get(ServiceController.class).backends(service);
+  }
+
+  /** The clients that are still connected to a drained backend. */
+  default List<Connections.Client> clients(Backend backend) {
+    return source()
+        .get(ServiceController.class)
+        .healthOf(backend.host(), backend.endpoint().id())
+        .clients();
+  }
+
+  /** The progress of a local endpoint's drain; empty if it is in service. */
+  default Optional<DrainController.Progress> drain(String endpointId) {
+    return source().get(DrainController.class).progress(endpointId);
   }
 
   default List<ServiceNetwork> plannedServices() {

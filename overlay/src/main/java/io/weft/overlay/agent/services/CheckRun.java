@@ -13,22 +13,22 @@ import io.weft.overlay.service.BackendState;
  * UNHEALTHY -- a pass --> EJECTED until the time is up, if it has been healthy, then HEALTHY
  * </pre>
  *
- * A drain check is DRAINING until it has passed for as long as other hosts need to stop sending.
+ * A drain check never runs here. It only names the state that {@link DrainController} supplies.
  */
 final class CheckRun {
-  private static final int IDLE_PASSES = 4;
-
   final HealthCheck check;
   private BackendState state;
   private int failures;
-  private int passes;
   private long ejectedUntilNanos = Long.MIN_VALUE;
   private long dueNanos;
 
   /** A backend from before the agent's start keeps its traffic, unless its first probe fails. */
   CheckRun(HealthCheck check, boolean inherited, long nowNanos) {
     this.check = check;
-    dueNanos = check.probe() instanceof Probe.None ? Long.MAX_VALUE : nowNanos;
+    dueNanos =
+        check.probe() instanceof Probe.None || check.probe() instanceof Probe.Idle
+            ? Long.MAX_VALUE
+            : nowNanos;
     failures = inherited ? check.maxFails() - 1 : 0;
     state =
         switch (check.probe()) {
@@ -50,10 +50,6 @@ final class CheckRun {
     return state;
   }
 
-  boolean drains() {
-    return check.probe() instanceof Probe.Idle;
-  }
-
   long dueNanos() {
     return dueNanos;
   }
@@ -71,10 +67,7 @@ final class CheckRun {
   void finished(boolean passed, long nowNanos) {
     scheduleNext(nowNanos);
     failures = passed ? 0 : Math.min(failures + 1, check.maxFails());
-    passes = passed ? Math.min(passes + 1, IDLE_PASSES) : 0;
-    if (drains()) {
-      state = passes == IDLE_PASSES ? BackendState.DRAINED : BackendState.DRAINING;
-    } else if (passed) {
+    if (passed) {
       state = nowNanos < ejectedUntilNanos ? BackendState.EJECTED : BackendState.HEALTHY;
     } else if (failures == check.maxFails()) {
       if (state == BackendState.HEALTHY) {

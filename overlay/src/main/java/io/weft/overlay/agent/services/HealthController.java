@@ -13,18 +13,17 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.HealthCheck;
 import io.weft.overlay.registry.Probe;
 import io.weft.overlay.registry.Service;
-import io.weft.overlay.request.Reply;
 import io.weft.overlay.service.BackendState;
 import io.weft.overlay.service.HealthRecord;
 import io.weft.overlay.service.ProbeOrder;
 import io.weft.overlay.service.Selections.Selection;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,32 +34,22 @@ import org.jspecify.annotations.Nullable;
  * cost does not grow with the cluster and policy is no obstacle.
  */
 public final class HealthController implements Controller {
-  private static final long RETIRE_MILLIS = 10_000;
-
-  /** The time after which a retired endpoint that is still attached returns to service. */
-  private static final long DETACH_MILLIS = 5_000;
-
   /** A backend's state has changed, or its checks must be selected again. */
   record Changed(EndpointRecord backend) implements Signal {}
 
   private static final class Watched {
     LocalEndpoint endpoint;
     final Map<HealthCheck, CheckRun> runs = new LinkedHashMap<>();
-    final List<Reply<Boolean>> waiting = new ArrayList<>();
-    long retireNanos = Long.MAX_VALUE;
     HealthRecord published = HealthRecord.NONE;
 
     Watched(LocalEndpoint endpoint) {
       this.endpoint = endpoint;
     }
-
-    boolean retiring() {
-      return retireNanos != Long.MAX_VALUE;
-    }
   }
 
   private final HostContext context;
   private final EndpointController local;
+  private final DrainController drains;
   private final Map<String, Watched> watched = new TreeMap<>();
 
   /** The state that stands in for the engine's report on each backend of the previous run. */
@@ -70,7 +59,9 @@ public final class HealthController implements Controller {
   private @Nullable Map<String, BackendState> engine;
   private long nextNanos = Long.MAX_VALUE;
 
-  public HealthController(ClusterContext cluster, EndpointController local) {
+  public HealthController(
+      ClusterContext cluster, EndpointController local, DrainController drains) {
+    this.drains = drains;
     context = cluster.context();
     this.local = local;
   }
@@ -78,7 +69,9 @@ public final class HealthController implements Controller {
   @Override
   public void subscribe(Bus bus) {
     bus.on(ServiceInput.Probed.class, this::probed);
-    bus.on(ServiceInput.Retire.class, this::retire);
+    bus.on(
+        DrainController.Changed.class,
+        changed -> Optional.ofNullable(watched.get(changed.endpointId())).ifPresent(this::publish));
     bus.on(
         ServiceInput.EngineHealth.class,
         report -> {
@@ -106,14 +99,15 @@ public final class HealthController implements Controller {
                     : BackendState.HEALTHY);
           });
     }
-    watched.forEach(
-        (id, backend) -> {
-          if (!wanted.containsKey(id)) {
-            backend.waiting.forEach(reply -> reply.done(true));
-            context.gossip(new GossipInput.RemoveRecord(HealthRecord.KEY_PREFIX + id));
-            local.failing(id, List.of());
-          }
-        });
+    watched
+        .keySet()
+        .forEach(
+            id -> {
+              if (!wanted.containsKey(id)) {
+                context.gossip(new GossipInput.RemoveRecord(HealthRecord.KEY_PREFIX + id));
+                local.failing(id, List.of());
+              }
+            });
     watched.keySet().retainAll(wanted.keySet());
     wanted.forEach(
         (id, checks) -> {
@@ -167,8 +161,7 @@ public final class HealthController implements Controller {
           String id = endpoint.id();
           Set<HealthCheck> checks = wanted.computeIfAbsent(id, _ -> new LinkedHashSet<>());
           checks.add(service.balancing().health());
-          Watched known = watched.get(id);
-          if (service.settingOf(id).drained() || (known != null && known.retiring())) {
+          if (service.settingOf(id).drained()) {
             checks.add(service.balancing().drainCheck());
           }
         }
@@ -185,7 +178,7 @@ public final class HealthController implements Controller {
   private void probed(ServiceInput.Probed result) {
     Watched backend = watched.get(result.order().endpointId());
     CheckRun run = backend == null ? null : backend.runs.get(result.order().check());
-    if (backend == null || run == null) {
+    if (backend == null || run == null || run.check.probe() instanceof Probe.Idle) {
       return;
     }
     BackendState before = run.state();
@@ -207,23 +200,20 @@ public final class HealthController implements Controller {
       context.event("backend-healthy", name, run.check.probe() + " passed");
     }
     publish(backend);
-    if (run.drains()
-        && backend.runs.values().stream().noneMatch(r -> r.state() == BackendState.DRAINING)) {
-      finishRetiring(backend, true);
-    }
   }
 
   private void publish(Watched backend) {
+    Optional<DrainController.Progress> drain = drains.progress(backend.endpoint.record().id());
     BackendState runtime =
-        backend.retiring() ? BackendState.DRAINING : runtimeState(backend.endpoint);
+        drain.map(DrainController.Progress::state).orElse(runtimeState(backend.endpoint));
     SortedMap<Integer, BackendState> states = new TreeMap<>();
     backend.runs.forEach(
         (check, run) ->
-            states.put(
-                check.id(),
-                run.drains() || runtime == BackendState.HEALTHY ? run.state() : runtime));
-    if (!states.equals(backend.published.states())) {
-      backend.published = new HealthRecord(states);
+            states.put(check.id(), runtime == BackendState.HEALTHY ? run.state() : runtime));
+    HealthRecord record =
+        new HealthRecord(states, drain.map(DrainController.Progress::clients).orElse(List.of()));
+    if (!record.equals(backend.published)) {
+      backend.published = record;
       local.failing(
           backend.endpoint.record().id(),
           states.keySet().stream()
@@ -253,34 +243,6 @@ public final class HealthController implements Controller {
         : engine.getOrDefault(owner.id(), BackendState.STARTING);
   }
 
-  private void retire(ServiceInput.Retire request) {
-    List<LocalEndpoint> named =
-        watched.isEmpty() ? List.of() : local.detachable(request.idOrName());
-    Watched backend = named.size() == 1 ? watched.get(named.getFirst().record().id()) : null;
-    if (backend == null
-        || backend.runs.values().stream().allMatch(run -> run.state() == BackendState.UNHEALTHY)) {
-      request.reply().done(true);
-      return;
-    }
-    backend.runs.values().removeIf(CheckRun::drains); // its other services may still be sending
-    backend.waiting.add(request.reply());
-    retireUntil(backend, context.inMillis(RETIRE_MILLIS));
-  }
-
-  private void finishRetiring(Watched backend, boolean drained) {
-    if (!backend.waiting.isEmpty()) {
-      backend.waiting.forEach(reply -> reply.done(drained));
-      backend.waiting.clear();
-      retireUntil(backend, context.inMillis(DETACH_MILLIS));
-    }
-  }
-
-  private void retireUntil(Watched backend, long nanos) {
-    backend.retireNanos = nanos;
-    nextNanos = Math.min(nextNanos, nanos);
-    context.bus.publish(new Changed(backend.endpoint.record()));
-  }
-
   @Override
   public void runDue() {
     if (nextNanos > context.now()) {
@@ -288,11 +250,6 @@ public final class HealthController implements Controller {
     }
     nextNanos = Long.MAX_VALUE;
     for (Watched backend : watched.values()) {
-      if (backend.retireNanos <= context.now()) {
-        retireUntil(backend, Long.MAX_VALUE);
-        finishRetiring(backend, false);
-      }
-      nextNanos = Math.min(nextNanos, backend.retireNanos);
       EndpointRecord record = backend.endpoint.record();
       for (CheckRun run : backend.runs.values()) {
         if (run.dueNanos() <= context.now()) {

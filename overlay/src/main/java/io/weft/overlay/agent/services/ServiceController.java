@@ -335,13 +335,17 @@ public final class ServiceController implements Controller {
     return healthy;
   }
 
+  /** What a backend's host last reported about it. */
+  public HealthRecord healthOf(NodeId host, String endpointId) {
+    return host.equals(context.self)
+        ? health.recordOf(endpointId)
+        : remoteHealth.getOrDefault(
+            new RecordKey(host, HealthRecord.KEY_PREFIX + endpointId), HealthRecord.NONE);
+  }
+
   private BackendState reportedState(Service service, int checkId, PlacedEndpoint placed) {
     String id = placed.endpoint().id();
-    HealthRecord record =
-        placed.host().equals(context.self)
-            ? health.recordOf(id)
-            : remoteHealth.getOrDefault(
-                new RecordKey(placed.host(), HealthRecord.KEY_PREFIX + id), HealthRecord.NONE);
+    HealthRecord record = healthOf(placed.host(), id);
     return service.settingOf(id).drained()
         ? record.states().getOrDefault(service.balancing().drainCheck().id(), BackendState.DRAINING)
         : record.stateOf(checkId, serving.getOrDefault(service.name(), Set.of()).contains(id));

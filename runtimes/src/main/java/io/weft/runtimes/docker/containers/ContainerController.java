@@ -12,6 +12,7 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
 import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.service.BackendState;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ public final class ContainerController {
   }
 
   /** Runs one pass and returns whether everything has settled. */
-  public boolean reconcile(ContainerTable table) {
+  public boolean reconcile(ContainerTable table, Map<String, BackendState> states) {
     Set<Owner> gone =
         new HashSet<>(containers.owners()); // read first, so that no new endpoint counts
     List<LocalEndpoint> local = control.ownedBy(Owner.Kind.DOCKER);
@@ -83,7 +84,8 @@ public final class ContainerController {
       Owner owner = endpoint.owner();
       Container container = byEndpoint.get(owner.id());
       if (container != null) {
-        containers.describe(owner, container);
+        containers.describe(
+            owner, container, states.getOrDefault(owner.id(), BackendState.STARTING));
         Source source = new Source(endpoint, containers.cached(owner), labelBudget);
         boolean current = endpoint.stage() == Stage.JOINED && !failing.containsKey(owner);
         settled &=

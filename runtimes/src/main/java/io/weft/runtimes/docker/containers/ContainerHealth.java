@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Tells load balancing which containers Docker finds unhealthy, has paused, or is stopping. */
+/**
+ * Tells load balancing and DNS which containers Docker finds unhealthy, has paused, or is stopping.
+ */
 public final class ContainerHealth {
   /** A container that outlives its signal by this much returns to service. */
   static final Duration STOPPING = Duration.ofMinutes(1);
@@ -32,14 +34,14 @@ public final class ContainerHealth {
     this.control = control;
   }
 
-  public void report(ContainerTable table) {
-    if (control.balancedServices().isEmpty()) {
-      reported = Map.of();
-      return;
-    }
+  /** Returns the state of each endpoint, by Docker's ID. */
+  public Map<String, BackendState> report(ContainerTable table) {
     Map<String, BackendState> states = states(table, reported, Instant.now());
     reported = states;
-    var _ = control.ask(_ -> new ServiceInput.EngineHealth(states));
+    if (!control.balancedServices().isEmpty()) {
+      var _ = control.ask(_ -> new ServiceInput.EngineHealth(states));
+    }
+    return states;
   }
 
   /** The state of each endpoint, by Docker's ID. */

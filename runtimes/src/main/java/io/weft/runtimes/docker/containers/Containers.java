@@ -8,6 +8,7 @@ import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.records.PublishedPort;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.service.BackendState;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -85,6 +87,9 @@ public final class Containers {
               inspector.labels(summary.path("Labels"), summary.path("ImageID").asText());
           if (publishes) {
             labels.put(WeftLabels.PUBLISHED_PORTS, PublishedPort.UNKNOWN);
+          }
+          if (container.mayHaveHealthCheck()) {
+            labels.put(WeftLabels.STATE, BackendState.STARTING.label());
           }
           known.put(
               owner,
@@ -211,15 +216,19 @@ public final class Containers {
   }
 
   /** Replaces what a Join found with what the container's inspection shows. */
-  void describe(Owner owner, Container container) {
+  void describe(Owner owner, Container container, BackendState state) {
     Metadata all = container.metadata();
+    SortedMap<String, String> labels = new TreeMap<>(all.labels());
+    if (state != BackendState.HEALTHY) {
+      labels.put(WeftLabels.STATE, state.label());
+    }
     known.put(
         owner,
         new Description(
             container.id(),
             new Metadata(
                 all.name(),
-                all.labels(),
+                labels,
                 container.aliases().getOrDefault(owner.id(), List.of()),
                 all.ports())));
   }

@@ -50,6 +50,11 @@ public record StartingContainer(String id, JsonNode stored) {
     return limits;
   }
 
+  boolean mayHaveHealthCheck() {
+    return stored.isMissingNode()
+        || stored.at("/Config/Healthcheck/Test/0").asText().startsWith("CMD");
+  }
+
   public boolean hasOwnStack() {
     return NetworkAccess.of(stored).ownStack();
   }

@@ -4,7 +4,6 @@ import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.consensus.EngineStatus;
-import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.HostRecord;
 import io.weft.overlay.registry.GossipEpochs;
@@ -293,8 +292,7 @@ public final class Convergence {
     for (FleetHost host : core) {
       truth.put(
           host.identity(),
-          Objects.requireNonNull(host.core()).localEndpoints().stream()
-              .map(LocalEndpoint::record)
+          Objects.requireNonNull(host.core()).ownRecords().stream()
               .sorted(Comparator.comparing(EndpointRecord::id))
               .toList());
     }

@@ -88,8 +88,9 @@ public final class Services {
         .toList();
   }
 
-  private static boolean isDrained(Service service, Container backend) {
-    return service.settingOf(backend.id()).drained();
+  /** A drain in one service takes the backend out of all. */
+  private boolean isDrained(Container backend) {
+    return truth.view().services().stream().anyMatch(s -> s.settingOf(backend.id()).drained());
   }
 
   boolean serves(Container backend) {
@@ -168,7 +169,7 @@ public final class Services {
     SplitOracle oracle = split == null ? null : new SplitOracle(split);
     List<Container> backends =
         view.containers().stream()
-            .filter(c -> c.vni == client.vni && c.has(work.select()) && !isDrained(service, c))
+            .filter(c -> c.vni == client.vni && c.has(work.select()) && !isDrained(c))
             .toList();
     List<Container> healthy =
         backends.stream().filter(c -> !failedWithin(c, detectionMillis)).toList();
@@ -203,7 +204,7 @@ public final class Services {
         report.accept(
             List.of(slot, containers.ownerCount(client.vni, IpAddress.of(slot.ip()))),
             "sends connections to " + slot + ", where no backend responds");
-      } else if (isDrained(service, backend)) {
+      } else if (view.quorum() ? isDrained(backend) : service.settingOf(backend.id()).drained()) {
         report.accept(List.of(backend), "sends connections to the drained backend " + backend);
       } else if (serves(backend)) {
         used.put(backend, slots.get(slot));
@@ -224,7 +225,7 @@ public final class Services {
       fleet.findings().mark("backend-avoided");
     }
     if (used.size() == slots.size()
-        && view.containers().stream().anyMatch(c -> isDrained(service, c))) {
+        && view.containers().stream().anyMatch(c -> service.settingOf(c.id()).drained())) {
       fleet.findings().mark("backend-drained");
     }
     List<Container> settled =

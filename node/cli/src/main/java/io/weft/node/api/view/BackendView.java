@@ -1,5 +1,6 @@
 package io.weft.node.api.view;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,7 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state starting, healthy, unhealthy, ejected, draining, drained or unreachable
  * @param active whether the responding host sends it new connections
- * @param connections open from that host; null unless the service balances by them
+ * @param connections for a drained backend, the sum over its clients. Otherwise those from the
+ *     responding host, or null unless the service balances by them
+ * @param clients the 16 most active, if it is drained
  */
 public record BackendView(
     String id,
@@ -17,4 +20,5 @@ public record BackendView(
     String state,
     int weight,
     boolean active,
-    @Nullable Integer connections) {}
+    @Nullable Integer connections,
+    @Nullable List<ClientView> clients) {}

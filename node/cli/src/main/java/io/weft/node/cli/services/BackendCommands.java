@@ -4,25 +4,26 @@ import io.weft.node.api.ApiClient;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.BackendRequest;
 import io.weft.node.api.view.BackendView;
+import io.weft.node.api.view.ClientView;
 import io.weft.node.api.view.ServiceView;
 import io.weft.node.api.view.SplitGroupView;
 import io.weft.node.cli.common.AgentCall;
-import io.weft.node.cli.common.DurationConverter;
 import io.weft.node.cli.common.ExitCodes;
 import io.weft.node.table.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code weft service backends|drain|undrain|weight}. */
 final class BackendCommands {
-  private static final Duration POLL = Duration.ofMillis(100);
+  /** How long a backend's host may take to report the end of a drain. */
+  private static final Duration UNDRAIN = Duration.ofSeconds(10);
 
   private BackendCommands() {}
 
@@ -57,18 +58,13 @@ final class BackendCommands {
   /** Reads the service again while any backend is pending, up to the timeout. */
   static ServiceView await(
       ApiClient client, ServiceView first, Predicate<BackendView> pending, Duration timeout) {
-    long start = System.nanoTime();
-    ServiceView service = first;
-    while (of(service).stream().anyMatch(pending)
-        && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
-      LockSupport.parkNanos(POLL.toNanos());
-      service = client.service(service.name());
-    }
-    return service;
+    return DrainWait.poll(
+        first, _ -> client.service(first.name()), s -> of(s).stream().anyMatch(pending), timeout);
   }
 
   private static String table(List<BackendView> backends, UnaryOperator<String> hostName) {
     Table table = new Table("NAME", "IP", "HOST", "STATE", "WEIGHT", "ACTIVE", "CONNECTIONS");
+    StringBuilder clients = new StringBuilder();
     for (BackendView b : backends) {
       table.row(
           b.name(),
@@ -78,8 +74,13 @@ final class BackendCommands {
           b.weight(),
           b.active() ? "yes" : "no",
           b.connections());
+      clients.append(DrainWait.table(b.name(), clientsOf(b), hostName));
     }
-    return table.format();
+    return table.format() + clients;
+  }
+
+  private static List<ClientView> clientsOf(BackendView backend) {
+    return Objects.requireNonNullElse(backend.clients(), List.of());
   }
 
   @Command(
@@ -112,6 +113,32 @@ final class BackendCommands {
         description = "The backend's name, address or ID.")
     String endpoint = "";
 
+    private boolean timedOut;
+
+    /** Sets the drain, and waits for the backend's host. A backend that goes counts as done. */
+    final BackendView drain(
+        ApiClient client,
+        boolean drained,
+        Predicate<String> pendingState,
+        Duration timeout,
+        Function<BackendView, String> failure) {
+      BackendView first = client.setBackend(service, new BackendRequest(endpoint, drained, null));
+      Predicate<BackendView> same = backend -> backend.id().equals(first.id());
+      Predicate<BackendView> pending = same.and(backend -> pendingState.test(backend.state()));
+      List<BackendView> all = of(await(client, client.service(service), pending, timeout));
+      BackendView last = all.stream().filter(same).findFirst().orElse(first);
+      timedOut = !timeout.isZero() && all.stream().anyMatch(pending);
+      if (timedOut) {
+        note(failure.apply(last));
+      }
+      return last;
+    }
+
+    @Override
+    protected final int exitCode(BackendView backend) {
+      return timedOut ? ErrorKind.NOT_FOUND_OR_FALSE.exitCode() : ExitCodes.DONE;
+    }
+
     @Override
     protected final String text(BackendView backend) {
       return table(List.of(backend), this::host);
@@ -120,35 +147,19 @@ final class BackendCommands {
 
   @Command(
       name = "drain",
-      description = "Stop new connections to a backend, and wait for its open ones to end.",
+      description = "Drain a backend on any host, as 'weft drain' does on its own.",
       footer = {"", "Example:", "  weft service drain web web-1"})
   static final class Drain extends Change {
-    @Option(
-        names = "--timeout",
-        paramLabel = "TIME",
-        converter = DurationConverter.OrSeconds.class,
-        description =
-            "Exit 1 if connections remain after this time; 0 does not wait (default: 30s).")
-    private Duration timeout = Duration.ofSeconds(30);
-
-    private boolean timedOut;
+    @Mixin private final DrainWait wait = new DrainWait();
 
     @Override
     protected BackendView ask(ApiClient client) {
-      BackendView first = client.setBackend(service, new BackendRequest(endpoint, true, null));
-      Predicate<BackendView> same = backend -> backend.id().equals(first.id());
-      Predicate<BackendView> draining = same.and(backend -> backend.state().equals("draining"));
-      List<BackendView> last = of(await(client, client.service(service), draining, timeout));
-      timedOut = !timeout.isZero() && last.stream().anyMatch(draining);
-      if (timedOut) {
-        note("the backend is still draining; run the command again to wait longer");
-      }
-      return last.stream().filter(same).findFirst().orElse(first);
-    }
-
-    @Override
-    protected int exitCode(BackendView backend) {
-      return timedOut ? ErrorKind.NOT_FOUND_OR_FALSE.exitCode() : ExitCodes.DONE;
+      return drain(
+          client,
+          true,
+          state -> !state.equals("drained"),
+          wait.timeout,
+          b -> DrainWait.unfinished(b.name(), clientsOf(b)));
     }
   }
 
@@ -159,7 +170,14 @@ final class BackendCommands {
   static final class Undrain extends Change {
     @Override
     protected BackendView ask(ApiClient client) {
-      return client.setBackend(service, new BackendRequest(endpoint, false, null));
+      return drain(
+          client,
+          false,
+          state -> state.startsWith("drain"),
+          UNDRAIN,
+          b ->
+              "%s is still drained; run 'weft undrain %<s' on %s"
+                  .formatted(b.name(), host(b.host())));
     }
   }
 
