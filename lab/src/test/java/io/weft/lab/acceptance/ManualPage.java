@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -64,12 +65,24 @@ final class ManualPage {
 
   /** Runs only the section whose heading starts with this number. */
   void runStep(int number, Map<String, Host> hosts) throws Exception {
-    Matcher section = Pattern.compile("(?ms)^## " + number + "\\. .*?(?=^## |\\z)").matcher(text);
-    assertThat(section.find()).as("the page has step %d", number).isTrue();
-    run(section.group(), hosts);
+    run(step(number), hosts);
   }
 
-  private void run(String part, Map<String, Host> hosts) throws Exception {
+  /** Runs a section's commands once each, since repeating one would hide its failure. */
+  void runStepOnce(int number, Map<String, Host> hosts) {
+    for (var command : commands(step(number))) {
+      String out = hosts.get(command.group(1)).sh(IN_DIRECTORY + fill(command.group(2)));
+      assertThat(matches(command.group(3), out)).as("%s printed %s", command.group(), out).isTrue();
+    }
+  }
+
+  private String step(int number) {
+    Matcher section = Pattern.compile("(?ms)^## " + number + "\\. .*?(?=^## |\\z)").matcher(text);
+    assertThat(section.find()).as("the page has step %d", number).isTrue();
+    return section.group();
+  }
+
+  private static List<MatchResult> commands(String part) {
     var commands =
         CONSOLE
             .matcher(part)
@@ -77,7 +90,11 @@ final class ManualPage {
             .flatMap(block -> COMMAND.matcher(block.group(1)).results())
             .toList();
     assertThat(commands).isNotEmpty();
-    for (var command : commands) {
+    return commands;
+  }
+
+  private void run(String part, Map<String, Host> hosts) throws Exception {
+    for (var command : commands(part)) {
       Set<String> outputs = new LinkedHashSet<>();
       try {
         AcceptanceLab.until(
