@@ -32,9 +32,14 @@ public record TcpSocket(
   private static final int AF_INET6 = 10;
   private static final int IPPROTO_TCP = 6;
   private static final int INET_DIAG_INFO = 2;
-  private static final int ALL_STATES = 0xfff;
   private static final int ESTABLISHED = 1;
+  private static final int SYN_RECV = 3;
+  private static final int CLOSE_WAIT = 8;
   private static final int LISTEN = 10;
+
+  /** Omits handshakes, which carry no request yet, and linger for a minute if the peer gives up. */
+  private static final int STATES = 0xfff & ~(1 << SYN_RECV);
+
   private static final int TIMER_TIME_WAIT = 3;
   private static final int TIME_WAIT_MILLIS = 60_000;
   private static final int SOCKET_ID_BYTES = 48;
@@ -66,11 +71,11 @@ public record TcpSocket(
         .u8(IPPROTO_TCP)
         .u8(1 << (INET_DIAG_INFO - 1))
         .u8(0)
-        .u32(ALL_STATES)
+        .u32(STATES)
         .zeros(SOCKET_ID_BYTES);
   }
 
-  /** Reads struct inet_diag_msg. A handshake and a closed socket have no tcp_info. */
+  /** Reads struct inet_diag_msg. A socket in TIME_WAIT has no tcp_info. */
   private static TcpSocket decode(NetlinkMessage message) {
     ByteBuffer fixed = message.payload();
     ByteBuffer bigEndian = fixed.duplicate().order(ByteOrder.BIG_ENDIAN);
@@ -78,7 +83,8 @@ public record TcpSocket(
     long closed = fixed.get(2) == TIMER_TIME_WAIT ? TIME_WAIT_MILLIS - fixed.getInt(52) : 0;
     long sent = info == null ? closed : Integer.toUnsignedLong(info.getInt(LAST_DATA_SENT));
     long received = info == null ? closed : Integer.toUnsignedLong(info.getInt(LAST_DATA_RECEIVED));
-    boolean queued = fixed.getInt(56) != 0 || fixed.getInt(60) != 0;
+    boolean queued = fixed.getInt(56) > 1 || fixed.getInt(60) > 1; // a FIN counts as one byte
+    boolean writable = fixed.get(1) == ESTABLISHED || fixed.get(1) == CLOSE_WAIT;
     return new TcpSocket(
         address(fixed, 8),
         bigEndian.getChar(4),
@@ -87,7 +93,7 @@ public record TcpSocket(
         fixed.get(1) == LISTEN,
         fixed.get(1) == ESTABLISHED,
         Math.min(sent, received),
-        queued || (info != null && peerSentLast(info, sent, received)));
+        queued || (writable && info != null && peerSentLast(info, sent, received)));
   }
 
   /**
