@@ -66,6 +66,9 @@ func main() {
 // forward prints the agent's response and returns the exit status. Removals and checks need no agent.
 func forward(c *call) (int, *failure) {
 	socket := c.socket()
+	if c.command == "create" || (c.caller != nil && c.command != describeCommand) {
+		awaitAgent(socket)
+	}
 	response, err := post(socket, c.encode())
 	for arguments := []string{}; err == nil && response[0] == runPodman && c.caller != nil &&
 		json.Unmarshal([]byte(response[1:]), &arguments) == nil; {
