@@ -96,6 +96,87 @@ final class PodmanTest {
   }
 
   @Test
+  void aContainerThatIsAlsoOnABridgeResolvesBothNetworksNames(DockerHosts hosts) throws Exception {
+    String podman = podman5Root() + "/usr/bin/podman";
+    DOCKER.require(Files.exists(Path.of("/usr/lib/podman/aardvark-dns")), "needs aardvark-dns");
+    Host host = hosts.host(3);
+    configure(host, podman, "netavark", podman5Root());
+    host.sh("weft network create shop --subnet 10.178.0.0/16");
+    host.sh("%1$s network create -d weft shop; %1$s network create back".formatted(podman));
+    host.spawn(
+        "outside",
+        "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.53 -a 192.0.2.3 --log-queries --local=/#/ --host-record=site.test,192.0.2.254");
+    try {
+      for (String container :
+          List.of(
+              "cart --network shop",
+              "sooner --network shop",
+              "store --network back",
+              "later --network back",
+              "both --network shop --network back",
+              "custom --network shop --network back --dns 192.0.2.3")) {
+        host.sh(podman + RUN + "--name " + container + SERVER);
+      }
+      host.sh(
+          "%1$s network connect shop later; %1$s network connect back sooner".formatted(podman));
+      Runnable resolve =
+          () -> {
+            for (String container : List.of("sooner", "later", "both", "custom")) {
+              host.sh(
+                  podman
+                      + " exec "
+                      + container
+                      + " sh -ec 'for server in $(sed -n s/^nameserver//p /etc/resolv.conf); do"
+                      + " for name in cart. store. store.dns.podman. site.test.; do"
+                      + " nslookup -type=a $name $server | grep ^Name:; done; done'");
+            }
+          };
+      DockerChecks.eventually(resolve);
+      host.stopAgent();
+      try {
+        resolve.run();
+      } finally {
+        host.startAgent();
+      }
+      resolve.run();
+      String lookup = podman + " exec both nslookup -type=a store.dns.podman.";
+      host.sh(podman + " rm -f store");
+      until("a removed container's name is gone", () -> !host.succeeds(lookup));
+      assertThat(host.log("outside")).contains("site.test").doesNotContain("cart", "store");
+    } finally {
+      host.kill("outside");
+      host.sh(podman + " rm -fi cart sooner store later both custom");
+    }
+  }
+
+  @Test
+  void podmanWaitsForAnAgentThatStartsLate(DockerHosts hosts) throws Exception {
+    String podman = podman5Root() + "/usr/bin/podman";
+    Host host = hosts.host(3);
+    configure(host, podman, "netavark", podman5Root());
+    host.sh("weft network create boot --subnet 10.179.0.0/16");
+    host.sh(podman + " network create -d weft boot");
+    host.stopAgent();
+    try {
+      host.spawn("early", podman + RUN + "--name early --network boot" + SERVER);
+      until("the plugin waits", () -> host.succeeds("test -e /run/weft/weft.sock.awaited"));
+    } finally {
+      host.startAgent();
+    }
+    awaitNames(host, podman + " exec early", "early.boot.weft");
+    host.stopAgent();
+    try {
+      host.sh("touch -d '2 minutes ago' /run/weft/weft.sock.awaited");
+      assertThat(host.run(podman + " restart early").err())
+          .as("after the shared deadline")
+          .contains("no Weft agent responds");
+    } finally {
+      host.startAgent();
+      host.sh(podman + " rm -f early");
+    }
+  }
+
+  @Test
   void aBandwidthLabelReachesTheKernel(DockerHosts hosts) throws Exception {
     String podman = podman5Root() + "/usr/bin/podman";
     Host host = hosts.host(3);
@@ -289,7 +370,7 @@ final class PodmanTest {
         events_logger = "file"
         lock_type = "file"
         runtime = "runc"
-        helper_binaries_dir = ["%3$s/usr/lib/podman"]
+        helper_binaries_dir = ["%3$s/usr/lib/podman", "/usr/lib/podman"]
         """
             .formatted(backend, PluginExecutable.path().getParent(), root));
     host.sh(podman + " import -q /run/busybox.tar localhost/busybox");

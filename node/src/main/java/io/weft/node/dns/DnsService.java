@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,8 @@ public final class DnsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DnsService.class);
 
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration DRAIN = Duration.ofSeconds(11);
+  private static final Duration DRAIN_POLL = Duration.ofMillis(100);
   private static final int ADDED_HOSTS_SECONDS = 5;
 
   /** The longest delay of a first domain rule. The verification goes on after it. */
@@ -68,6 +72,7 @@ public final class DnsService implements AutoCloseable {
   private final EgressGaps gaps;
   private final HostZones hostZones = new HostZones(this::listenOnHost);
   private final PathWatch paths = new PathWatch(gone -> check(set -> set.recheck(gone)));
+  private final Map<String, Map<String, EngineSandbox>> sandboxesByRuntime = new HashMap<>();
   private volatile List<String> failures = List.of();
   private volatile Map<String, EngineSandbox> sandboxes = Map.of();
   private volatile Runnable onChange = () -> {};
@@ -157,6 +162,16 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
+  /** Waits for the queries in flight, once another resolver gets the new ones. */
+  public void awaitQueries() {
+    long start = System.nanoTime();
+    // Twice in a row, because the event loop may not have read a query or written a response yet.
+    for (int idle = 0; idle < 2 && System.nanoTime() - start < DRAIN.toNanos(); ) {
+      LockSupport.parkNanos(DRAIN_POLL.toNanos());
+      idle = stats.isIdle() ? idle + 1 : 0;
+    }
+  }
+
   /** Publishes a new state without blocking; bursts are coalesced. Call it from one thread. */
   public void update(DnsState next) {
     if (next.clients().isEmpty() && state.clients().isEmpty()) {
@@ -170,8 +185,7 @@ public final class DnsService implements AutoCloseable {
 
   /** Publishes the networks of Docker's sandboxes in search order, by namespace path. */
   public void describe(Map<String, EngineSandbox> sandboxes) {
-    scopes.describe(sandboxes);
-    this.sandboxes = sandboxes;
+    merge("docker", sandboxes);
     submit(() -> check(ResolverSet::updateNeighbours));
     submit(
         () ->
@@ -179,6 +193,22 @@ public final class DnsService implements AutoCloseable {
                 set -> {
                   var _ = set.verifyClaims();
                 })); // Their servers may be known only now.
+  }
+
+  /** Publishes the bridges of podman's containers, and serves their names before returning. */
+  public void describeBridges(Map<String, EngineSandbox> sandboxes) {
+    merge("podman", sandboxes);
+    check(ResolverSet::updateNeighbours);
+  }
+
+  private void merge(String runtime, Map<String, EngineSandbox> described) {
+    synchronized (sandboxesByRuntime) {
+      sandboxesByRuntime.put(runtime, described);
+      Map<String, EngineSandbox> all = new HashMap<>();
+      sandboxesByRuntime.values().forEach(all::putAll);
+      scopes.describe(all);
+      sandboxes = all;
+    }
   }
 
   /**
@@ -327,7 +357,7 @@ public final class DnsService implements AutoCloseable {
     }
   }
 
-  private void refresh() {
+  private synchronized void refresh() {
     queued.set(false);
     try {
       reconcile();

@@ -13,6 +13,7 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinuxKernel;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -124,7 +125,9 @@ final class EgressGaps implements AutoCloseable {
   private void checkDomains(
       LocalEndpoint endpoint, String name, List<Client> members, List<Problem> gaps) {
     EgressRules rules = Scopes.rulesOf(members);
-    boolean served = members.stream().anyMatch(Client::dns) && !hasOtherResolver(endpoint.owner());
+    boolean served =
+        members.stream().anyMatch(Client::dns)
+            && !hasOtherResolver(endpoint.owner(), scopes.resolvers(members));
     if (!served && rules.hasDomains()) {
       gaps.add(
           Problem.warn(
@@ -165,7 +168,7 @@ final class EgressGaps implements AutoCloseable {
    * Whether a podman container uses another DNS server first. This reads its resolv.conf, since
    * podman tells no plugin which servers it chose.
    */
-  private static boolean hasOtherResolver(Owner owner) {
+  private static boolean hasOtherResolver(Owner owner, List<InetAddress> replaced) {
     return owner.isPlugin()
         && Stream.of("overlay", "btrfs", "zfs", "vfs")
             .map(
@@ -173,7 +176,9 @@ final class EgressGaps implements AutoCloseable {
                     PODMAN_STATE.resolve(
                         driver + "-containers", owner.id(), "userdata/resolv.conf"))
             .flatMap(file -> ResolvConf.nameservers(file).stream().limit(1))
-            .anyMatch(server -> !server.equals(Resolver.ADDRESS.getAddress()));
+            .anyMatch(
+                server ->
+                    !server.equals(Resolver.ADDRESS.getAddress()) && !replaced.contains(server));
   }
 
   private static Problem unchecked(String what, RuntimeException cause) {

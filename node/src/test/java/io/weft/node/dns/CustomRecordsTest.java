@@ -2,10 +2,13 @@ package io.weft.node.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBufUtil;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.node.dns.state.DnsState;
+import io.weft.node.dns.wire.Query;
+import io.weft.node.testing.Netns;
 import io.weft.overlay.dns.CustomNames;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.Preferences;
@@ -256,6 +259,78 @@ final class CustomRecordsTest {
     assertThat(summary("a.corp.test")).containsExactly("SERVFAIL");
     assertThat(upstream.datagrams).hasValue(0);
     assertThat(rig.observed).as("the client could have forged these").isEmpty();
+  }
+
+  @Test
+  void aFloodedDeadZoneLeavesOtherZonesAndNamesAlone() throws Exception {
+    rig.keep(rig.host.call(() -> new DatagramSocket(53, InetAddress.ofLiteral("127.0.0.4"))));
+    define("dead.test FORWARD 127.0.0.4", "corp.test FORWARD 127.0.0.2");
+    DatagramSocket flood = rig.udp(client);
+    DatagramSocket other = rig.udp(client);
+    for (int i = 0; i < 600; i++) {
+      DnsRig.send(flood, hexQuery("n" + i + ".dead.test"));
+      assertThat(DnsRig.exchange(other, hexQuery(i % 2 == 0 ? "db.corp.test" : "www.test")))
+          .endsWith("c0000207");
+    }
+  }
+
+  private static String hexQuery(String name) {
+    return ByteBufUtil.hexDump(Query.of(name, 1, 1).message());
+  }
+
+  @Test
+  void bindsReferralsAreFollowedDownwardsOnly(@TempDir Path directory) throws Exception {
+    String soa = "$TTL 60\n@ SOA ns.corp.test. me.corp.test. 1 60 60 60 60\n@ NS ns.far.test.\n";
+    Files.writeString(
+        directory.resolve("corp"),
+        soa
+            + """
+            k8s NS ns.k8s
+            ns.k8s A 127.0.0.7
+            glueless NS ns.lab.test.
+            dead NS ns.dead
+            ns.dead A 127.0.0.9
+            loop NS ns.loop
+            ns.loop A 127.0.0.6
+            alias CNAME api.k8s
+            """);
+    Files.writeString(directory.resolve("top"), soa + "lame NS ns.lame\nns.lame A 127.0.0.2\n");
+    Files.writeString(
+        directory.resolve("named.conf"),
+        """
+        options { directory "%s"; pid-file none; session-keyfile none; recursion no; dnssec-validation no;
+          notify no; listen-on { 127.0.0.6; }; listen-on-v6 { none; }; };
+        controls {};
+        zone "corp.test" { type primary; file "corp"; };
+        zone "top" { type primary; file "top"; };
+        """
+            .formatted(directory));
+    Netns.sh(rig.host, "ip address add 127.0.0.6/8 dev lo");
+    Process named =
+        rig.host.call(
+            Programs.command("named", "-g", "-n1", "-c", directory + "/named.conf")
+                    .redirectErrorStream(true)
+                ::start);
+    rig.<AutoCloseable>keep(named::destroyForcibly);
+    assertThat(named.inputReader().lines().anyMatch(line -> line.endsWith(" running"))).isTrue();
+    rig.keep(new UpstreamServer(rig.host, "127.0.0.7", 53));
+    define("corp.test FORWARD 127.0.0.6", "ns.lab.test A 127.0.0.7", "lame.top FORWARD 127.0.0.6");
+
+    for (String name : List.of("api.k8s", "+tcp api.k8s", "api.glueless", "alias")) {
+      assertThat(client.dig("+short " + name + ".corp.test"))
+          .as(name)
+          .endsWith(UpstreamServer.ADDRESS);
+    }
+    for (String name : List.of("a.dead.corp.test", "a.loop.corp.test", "a.lame.top")) {
+      assertThat(summary(name)).as(name).containsExactly("SERVFAIL");
+    }
+    assertThat(summary("corp.test AAAA")).containsExactly("NOERROR");
+    assertThat(upstream.datagrams).hasValue(0);
+
+    define("corp.test FORWARD 127.0.0.6,127.0.0.7");
+    assertThat(client.dig("+short a.dead.corp.test"))
+        .as("from the second, recursive server")
+        .isEqualTo(UpstreamServer.ADDRESS);
   }
 
   @Test

@@ -10,7 +10,10 @@ import io.weft.linux.nftables.TableChange;
 import io.weft.node.dns.DnsRig.Sandbox;
 import io.weft.node.dns.socket.DnsLoop;
 import io.weft.node.dns.state.DnsState;
+import io.weft.node.testing.Netns;
 import io.weft.overlay.agent.control.Problem;
+import io.weft.overlay.dns.Attachment;
+import io.weft.overlay.dns.EngineSandbox;
 import io.weft.testing.Programs;
 import io.weft.vxlan.attach.PortWiring;
 import java.io.IOException;
@@ -166,30 +169,56 @@ final class DnsServiceTest {
     Files.writeString(rig.resolvConf, "nameserver 127.0.0.3\n");
     rig.publish(client);
     DatagramSocket socket = rig.udp(client);
-    for (int i = 0; i < DnsLoop.MAX_FORWARDS; i++) {
-      send(socket, QUERY_OTHER);
-      assertThat(exchange(socket, QUERY_DB)).endsWith(DB_ADDRESS);
+    fillForwards(client);
+    assertThat(exchange(socket, QUERY_OTHER)).as("SERVFAIL").startsWith("12348182");
+  }
+
+  @Test
+  void aFloodedDeadServerLeavesSocketsForTheNextServerAndOtherNamespaces() throws Exception {
+    silentUpstream();
+    rig.keep(new UpstreamServer(rig.host, "127.0.0.2", 53));
+    Files.writeString(rig.resolvConf, "nameserver 127.0.0.3\n");
+    for (int i = 0; i < 9; i++) { // more than the host's limit
+      Sandbox flooder = rig.sandbox();
+      rig.attach(flooder, "blue", true);
+      fillForwards(flooder);
     }
-    assertThat(exchange(socket, QUERY_OTHER.replace("1234", "ffff")))
-        .as("SERVFAIL")
-        .startsWith("ffff8182");
+    fillForwards(client);
+    Files.writeString(rig.resolvConf, "nameserver 127.0.0.3\nnameserver 127.0.0.2\n");
+    Sandbox other = rig.sandbox();
+    rig.attach(other, "blue", true);
+    for (Sandbox sandbox : List.of(client, other)) {
+      assertThat(sandbox.dig("+short +tries=1 www.test")).isEqualTo(UpstreamServer.ADDRESS);
+    }
+  }
+
+  /** Sends as many queries for an outside name as a namespace may have in flight. */
+  private void fillForwards(Sandbox sandbox) throws IOException {
+    DatagramSocket flood = rig.udp(sandbox);
+    DatagramSocket local = rig.udp(sandbox);
+    for (int i = 0; i < DnsLoop.MAX_FORWARDS; i++) {
+      send(flood, QUERY_OTHER);
+      assertThat(exchange(local, QUERY_DB)).endsWith(DB_ADDRESS);
+    }
   }
 
   @Test
   void boundsConnectionsPerNamespace() throws Exception {
     Socket first = rig.tcp(client);
+    List<Socket> others = new ArrayList<>();
     for (int i = 1; i < DnsLoop.MAX_CONNECTIONS; i++) {
-      rig.tcp(client);
+      others.add(rig.tcp(client));
     }
-    assertThat(rig.tcp(client).getInputStream().read()).isEqualTo(-1);
+    until(() -> client.dig("+short +tcp db").endsWith("10.1.0.1"));
+    assertThat(others.get(DnsLoop.MAX_CONNECTIONS / 2 - 1).getInputStream().read())
+        .as("the connection that made room")
+        .isEqualTo(-1);
     first.getOutputStream().write(HexFormat.of().parseHex(("0014" + QUERY_DB).repeat(2)));
     assertThat(HexFormat.of().formatHex(first.getInputStream().readNBytes(76)))
         .matches("(0024.*" + DB_ADDRESS + "){2}");
     Sandbox other = rig.sandbox();
     rig.attach(other, "blue", true);
     assertThat(other.dig("+short +tcp db")).isEqualTo("10.1.0.1");
-    first.close();
-    until(() -> client.dig("+short +tcp db").equals("10.1.0.1"));
   }
 
   @Test
@@ -376,6 +405,67 @@ final class DnsServiceTest {
     assertThat(client.dig("+short +tcp db")).isEqualTo("10.1.0.1");
     standby.drain();
     assertThat(exchange(socket, QUERY_DB)).as("SERVFAIL from the agent").startsWith("12348182");
+  }
+
+  @Test
+  void aConnectionStaysWithItsResolverThroughBothHandovers() throws Exception {
+    Socket toAgent = rig.tcp(client);
+    DnsService standby = rig.keep(rig.host.call(() -> DnsService.standby(rig.state(), Map.of())));
+    Socket toStandby = rig.tcp(client);
+    assertResolvesDb(toAgent);
+    standby.drain();
+    assertResolvesDb(toStandby);
+    assertResolvesDb(toAgent);
+    standby.close();
+    assertThat(toStandby.getInputStream().read()).isEqualTo(-1);
+  }
+
+  private static void assertResolvesDb(Socket connection) throws IOException {
+    connection.getOutputStream().write(HexFormat.of().parseHex("0014" + QUERY_DB));
+    assertThat(HexFormat.of().formatHex(connection.getInputStream().readNBytes(38)))
+        .endsWith(DB_ADDRESS);
+  }
+
+  @Test
+  void takesThePlaceOfPodmansResolverAndKeepsItsNamesLocal() throws Exception {
+    UpstreamServer upstream = rig.keep(new UpstreamServer(rig.host, "127.0.0.2", 53));
+    assertThat(
+            sh(
+                client,
+                "ip address add 10.89.0.2/24 dev eth1 && ip address add fd89::2/64 dev eth1 nodad"))
+        .isTrue();
+    var cache =
+        new Attachment.Container(
+            List.of("cache", "cache.dns.podman"), List.of(InetAddress.ofLiteral("10.89.0.3")));
+    var bridge =
+        new Attachment(
+            "back",
+            InetAddress.ofLiteral("10.89.0.2"),
+            Map.of(),
+            Map.of("cache", "", "cache.dns.podman", ""),
+            false,
+            false,
+            List.of(cache));
+    List<String> resolvers = List.of("10.89.0.1", "fd89::1");
+    rig.service.describeBridges(
+        Map.of(
+            client.path().toString(),
+            new EngineSandbox(
+                List.of(bridge),
+                List.of(InetAddress.ofLiteral("127.0.0.2")),
+                false,
+                resolvers.stream().map(InetAddress::ofLiteral).toList())));
+    for (String server : List.of("10.89.0.1", "fd89::1", "127.0.0.11")) {
+      for (String transport : List.of("+notcp", "+tcp")) {
+        String dig =
+            "dig +short %s @%s db cache cache.dns.podman db.dns.podman"
+                .formatted(transport, server);
+        assertThat(Netns.sh(client.namespace(), dig).lines())
+            .containsExactly("10.1.0.1", "10.89.0.3", "10.89.0.3");
+      }
+    }
+    assertThat(upstream.datagrams).hasValue(0);
+    assertThat(client.dig("+short www.test")).as("--dns").isEqualTo(UpstreamServer.ADDRESS);
   }
 
   private void silentUpstream() {

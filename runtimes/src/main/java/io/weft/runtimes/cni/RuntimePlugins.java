@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
   private volatile @Nullable Agent agent;
   private volatile @Nullable PodHook pods;
   private volatile @Nullable SavedLabels labels;
+  private volatile @Nullable PodmanBridges bridges;
 
   @Override
   public void start(Agent agent) {
@@ -34,6 +37,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
     var restored = new SavedLabels(Path.of(agent.settings().socket() + ".labels"), agent.calls());
     restored.restore();
     labels = restored;
+    bridges = new PodmanBridges(agent.dns(), this::podmanNamespaces);
     agent.router().addRaw(PATH, this::handle);
   }
 
@@ -46,6 +50,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
   @Override
   public void serving() {
     registryChanged();
+    Objects.requireNonNull(bridges).refresh();
     if (Files.isDirectory(hosts().directory())) {
       Thread.startVirtualThread(hosts()::restore);
     }
@@ -57,11 +62,25 @@ public final class RuntimePlugins implements RuntimeAdapter {
   @Override
   public void problems(Consumer<Problem> report) {
     Optional.ofNullable(labels).ifPresent(known -> known.problems(report));
+    Optional.ofNullable(bridges).ifPresent(known -> known.problems(report));
   }
 
   @Override
   public void registryChanged() {
     Optional.ofNullable(labels).ifPresent(SavedLabels::selectorsChanged);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (bridges != null) {
+      bridges.close();
+    }
+  }
+
+  private Map<String, String> podmanNamespaces() {
+    return agent().calls().endpoints(core -> core.lifecycle().published()).values().stream()
+        .filter(endpoint -> endpoint.owner().runtime() == Owner.Kind.NETAVARK)
+        .collect(Collectors.toMap(e -> e.owner().id(), e -> e.netns(), (first, _) -> first));
   }
 
   private Agent agent() {
@@ -99,6 +118,9 @@ public final class RuntimePlugins implements RuntimeAdapter {
         call.protocol().equals("netavark")
             ? NetavarkPlugin.run(containers, call)
             : CniPlugin.run(containers, pods, call);
+    if (call.command().equals("setup")) {
+      Objects.requireNonNull(bridges).refresh();
+    }
     LOG.debug(
         "event=plugin-call command={} response={}", InputText.excerpt(call.command()), response);
     return response;

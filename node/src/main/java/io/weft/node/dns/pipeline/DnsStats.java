@@ -2,7 +2,9 @@ package io.weft.node.dns.pipeline;
 
 import io.weft.node.dns.rules.LookupListener;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the responses of all resolvers. Thread-safe. */
@@ -18,6 +20,7 @@ public final class DnsStats {
   }
 
   private final Map<Result, LongAdder> counts = new ConcurrentHashMap<>();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private volatile LookupListener listener = (_, _, _, _, _) -> {};
 
   public void onLookup(LookupListener next) {
@@ -26,6 +29,16 @@ public final class DnsStats {
 
   public LookupListener listener() {
     return listener;
+  }
+
+  /** Counts a query as in flight until the future completes. */
+  void track(CompletableFuture<?> query) {
+    inFlight.incrementAndGet();
+    var _ = query.whenComplete((_, _) -> inFlight.decrementAndGet());
+  }
+
+  public boolean isIdle() {
+    return inFlight.get() == 0;
   }
 
   public void record(Result result) {

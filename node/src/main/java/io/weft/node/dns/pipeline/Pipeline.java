@@ -13,8 +13,11 @@ import io.weft.node.dns.upstream.Upstream;
 import io.weft.node.dns.upstream.ZoneForwarder;
 import io.weft.node.dns.wire.Answer;
 import io.weft.node.dns.wire.Query;
+import io.weft.node.dns.wire.Referral;
 import io.weft.node.dns.wire.Response;
 import io.weft.node.dns.wire.ResponseWriter;
+import io.weft.overlay.dns.Lookup;
+import io.weft.overlay.dns.QueryType;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.dns.ZoneRecord;
 import java.net.InetAddress;
@@ -35,10 +38,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class Pipeline {
   private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
-  private static final int MAX_ALIASES = 8;
+
+  /** The most CNAME records and referrals to follow. */
+  private static final int MAX_DEPTH = 8;
+
   private static final int AGENT_TIMEOUT_MILLIS = 3_000;
 
   private final Transport transport;
+
+  /** For the names that Docker answers itself, which must not wait behind its upstream servers. */
+  private final Transport localTransport;
+
   private final Supplier<Scope> scopes;
   private final DnsStats stats;
   private final boolean standby;
@@ -55,6 +65,7 @@ public final class Pipeline {
       DnsStats stats,
       boolean standby) {
     this.transport = transport;
+    localTransport = transport.withOwnQuota();
     this.scopes = scopes;
     this.stats = stats;
     this.standby = standby;
@@ -71,6 +82,7 @@ public final class Pipeline {
         query.status().equals(DnsResponseCode.NOERROR)
             ? resolve(request)
             : request.finish(query.status(), DnsStats.Result.INVALID).now();
+    stats.track(reply);
     return reply.handle(
         (done, failure) -> {
           if (failure != null) {
@@ -80,6 +92,11 @@ public final class Pipeline {
           stats.record(sent.result());
           return sent.response();
         });
+  }
+
+  /** Counts a query that is yet to arrive as in flight, until the future completes. */
+  public void expect(CompletableFuture<?> arrival) {
+    stats.track(arrival);
   }
 
   private CompletableFuture<Reply> resolve(Request request) {
@@ -93,15 +110,58 @@ public final class Pipeline {
       case Source.Nowhere _ ->
           request.finish(DnsResponseCode.NXDOMAIN, DnsStats.Result.NXDOMAIN).now();
       case Source.EngineFirst first ->
-          EngineLookup.query(transport, first.engine(), request.query(), request.tcp())
+          EngineLookup.query(localTransport, first.engine(), request.query(), request.tcp())
               .thenApply(outcome -> combine(request, scope.zone(), first.records(), outcome));
       case Source.Custom custom -> answerCustom(request, scope, custom);
       case Source.Alias alias ->
           follow(request, request.chainTo(alias.name()), List.of(alias.target()));
-      case Source.Servers servers ->
-          forward(request, scope, servers)
-              .thenCompose(reply -> finishChain(request, servers, reply));
+      case Source.Servers servers -> resolveAt(request, scope, servers);
     };
+  }
+
+  private CompletableFuture<Reply> resolveAt(Request request, Scope scope, Source.Servers source) {
+    return forward(request, scope, source)
+        .thenCompose(
+            reply -> {
+              Referral referral = source.zone() ? reply.response().referral() : null;
+              return referral == null
+                  ? finishChain(request, source, reply)
+                  : followReferral(request, scope, source, referral);
+            });
+  }
+
+  /** Queries the servers of a delegated subzone, since stub resolvers do not. */
+  private CompletableFuture<Reply> followReferral(
+      Request request, Scope scope, Source.Servers parent, Referral referral) {
+    // A referral that leads upwards would send a private name to public servers.
+    if (request.depth() == MAX_DEPTH
+        || !(scope.zone().lookup(referral.parent(), QueryType.TXT) instanceof Lookup.Forwarded)) {
+      return request.fail().now();
+    }
+    Request next =
+        new Request(request.query(), request.tcp(), request.aliases(), request.depth() + 1);
+    CompletableFuture<List<InetAddress>> addresses =
+        CompletableFuture.completedFuture(referral.glue());
+    for (String server : referral.servers()) {
+      addresses =
+          addresses.thenCompose(
+              known ->
+                  known.isEmpty()
+                      ? addressesOf(server, next.depth())
+                      : CompletableFuture.completedFuture(known));
+    }
+    return addresses.thenCompose(
+        known ->
+            Source.delegated(scope, next, parent, known) instanceof Source.Servers child
+                ? resolveAt(next, scope, child)
+                : request.fail().now());
+  }
+
+  private CompletableFuture<List<InetAddress>> addressesOf(String server, int depth) {
+    Query query = Query.of(server, QueryType.A.code(), transport.nextQueryId());
+    return resolve(new Request(query, false, List.of(), depth))
+        .thenApply(reply -> reply.response().answer())
+        .thenApply(answer -> answer == null ? List.of() : answer.addresses());
   }
 
   /**
@@ -196,7 +256,8 @@ public final class Pipeline {
     Query query = request.query();
     boolean tcp = request.tcp();
     if (!source.zone() && !restricted) {
-      return Failover.query(transport, source.servers(), query, tcp)
+      boolean local = scopes.get().runtimeNames().test(query);
+      return Failover.query(local ? localTransport : transport, source.servers(), query, tcp)
           .thenApply(outcome -> outcome.orFailure(query));
     }
     CompletableFuture<Outcome> sent =
@@ -224,6 +285,7 @@ public final class Pipeline {
     // The names of containers must not be sent upstream.
     boolean outside =
         request.query().hostName().contains(".")
+            && !scope.runtimeNames().test(request.query())
             && answer.addresses().stream().noneMatch(scope.zone()::contains);
     return outside
         ? answers.verify(scope.rules(), request.chain(), response, answer, request.tcp())
@@ -270,7 +332,7 @@ public final class Pipeline {
   /** Resolves the last target. Stub resolvers do not, so the response must have the whole chain. */
   private CompletableFuture<Reply> follow(
       Request request, List<String> aliases, List<String> targets) {
-    if (request.depth() == MAX_ALIASES || !request.query().isOrdinary()) {
+    if (request.depth() == MAX_DEPTH || !request.query().isOrdinary()) {
       return request.fail().now();
     }
     Query target = request.query().renamed(targets.getLast(), transport.nextQueryId());

@@ -3,9 +3,11 @@ package io.weft.node.dns.pipeline;
 import io.weft.node.dns.rules.ClientRules;
 import io.weft.node.dns.upstream.Upstream;
 import io.weft.node.dns.upstream.Verifiers;
+import io.weft.node.dns.wire.Query;
 import io.weft.overlay.dns.EgressRules;
 import io.weft.overlay.dns.Zone;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param upstreams null if names outside the zone do not exist for this namespace
  * @param internal whether the namespace has only internal networks
  * @param guarded whether {@code EngineGuard} keeps it from forging responses
+ * @param runtimeNames the queries that the container's runtime answers without upstream servers
  * @param verifier whether the queries are the {@link ClaimVerifier}'s
  */
 public record Scope(
@@ -23,16 +26,8 @@ public record Scope(
     ClientRules rules,
     boolean internal,
     boolean guarded,
+    Predicate<Query> runtimeNames,
     boolean verifier) {
-  public Scope(
-      Zone zone,
-      @Nullable List<Upstream> upstreams,
-      EngineNames engineNames,
-      ClientRules rules,
-      boolean internal,
-      boolean guarded) {
-    this(zone, upstreams, engineNames, rules, internal, guarded, false);
-  }
 
   /** How much the zone knows of the names that Docker would prefer to Weft's. */
   public enum EngineNames {
@@ -48,7 +43,14 @@ public record Scope(
     var none =
         new ClientRules(rules.endpointIds(), EgressRules.NONE, EgressRules.NONE, Verifiers.NONE);
     return new Scope(
-        zone, rules.verifiers().servers(), EngineNames.KNOWN, none, internal, false, true);
+        zone,
+        rules.verifiers().servers(),
+        EngineNames.KNOWN,
+        none,
+        internal,
+        false,
+        _ -> false,
+        true);
   }
 
   /** Whether this is an exposed network's resolver, which forwards no name of a client's choice. */

@@ -7,6 +7,7 @@ import io.weft.overlay.dns.Lookup;
 import io.weft.overlay.dns.QueryType;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.dns.ZoneRecord;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,9 @@ sealed interface Source {
   private static Source builtIn(Scope scope, Request request, Lookup result) {
     Query query = request.query();
     List<Upstream> upstreams = mayForward(scope, request) ? scope.upstreams() : null;
+    if (!List.of(Upstream.ENGINE).equals(upstreams) && scope.runtimeNames().test(query)) {
+      upstreams = null;
+    }
     if (upstreams != null && Zone.yieldsToUpstream(query.name(), query.type(), result)) {
       boolean engine = !scope.rules().restrict() && upstreams.stream().anyMatch(Upstream::inside);
       Trust trust = engine ? Trust.ENGINE : Trust.TRUSTED;
@@ -102,6 +106,16 @@ sealed interface Source {
     boolean forgeable = !scope.guarded() && servers.stream().anyMatch(Upstream::inside);
     Trust trust = forgeable ? Trust.FORGEABLE : Trust.TRUSTED;
     return forward(scope, request.query(), new Servers(servers, trust, true, false));
+  }
+
+  /** The servers that a referral names. One that the client could forge leads to no new place. */
+  static Source delegated(Scope scope, Request request, Servers parent, List<InetAddress> named) {
+    List<IpPort> servers =
+        named.stream()
+            .filter(ip -> parent.trust() == Trust.TRUSTED || scope.zone().routes(ip))
+            .map(ip -> new IpPort(ip, Upstream.RESOLVER.getPort()))
+            .toList();
+    return forwardedZone(scope, request, servers);
   }
 
   /** An exposed network's resolver forwards only the targets of CNAME records. */

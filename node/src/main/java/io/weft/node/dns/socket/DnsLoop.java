@@ -9,7 +9,6 @@ import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.rules.Permits;
 import io.weft.node.dns.upstream.Transport;
 import java.security.SecureRandom;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -18,8 +17,8 @@ public final class DnsLoop implements AutoCloseable {
   public static final int MAX_FORWARDS = Transport.MAX_WAITING;
   public static final int MAX_CONNECTIONS = 32;
 
-  /** A host's limits are this multiple of a namespace's. */
-  private static final int HOST_FACTOR = 8;
+  /** A host's limit on forwarded queries, and on TCP connections. */
+  private static final int MAX_SOCKETS = 2_048;
 
   private final NetworkNamespace host;
   private final boolean standby;
@@ -29,8 +28,8 @@ public final class DnsLoop implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
               1, new DefaultThreadFactory("weft-dns", true), NioIoHandler.newFactory())
           .next();
-  private final Semaphore forwards = new Semaphore(HOST_FACTOR * MAX_FORWARDS);
-  private final Semaphore connections = new Semaphore(HOST_FACTOR * MAX_CONNECTIONS);
+  private final SocketPool forwards = new SocketPool(MAX_FORWARDS, MAX_SOCKETS);
+  private final SocketPool connections = new SocketPool(MAX_CONNECTIONS, MAX_SOCKETS);
 
   public DnsLoop(NetworkNamespace host, boolean standby, Permits permits) {
     this.permits = permits;
@@ -56,12 +55,12 @@ public final class DnsLoop implements AutoCloseable {
     return loop;
   }
 
-  public Quota forwardQuota() {
-    return new Quota(new Semaphore(MAX_FORWARDS), forwards);
+  SocketPool forwards() {
+    return forwards;
   }
 
-  Quota connectionQuota() {
-    return new Quota(new Semaphore(MAX_CONNECTIONS), connections);
+  SocketPool connections() {
+    return connections;
   }
 
   /**

@@ -29,7 +29,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Redirects a namespace's plain DNS to its resolver if no rule allows the outside server that it is
  * meant for. Build steps and nested containers cannot reach 127.0.0.11, so their engines give them
- * a public server. The host's filter still drops whatever escapes this table. Thread-safe.
+ * a public server. The host's filter still drops whatever escapes this table. It also redirects the
+ * queries for podman's resolver, which does not know Weft's names. Thread-safe.
  *
  * <p>Forwarded packets cannot be delivered to a loopback address, so the sockets are bound to the
  * wildcard address, and the table closes them to all but redirected queries. Conntrack zones serve
@@ -54,8 +55,13 @@ final class Interception implements AutoCloseable {
    *
    * @param uplinks name prefixes of the interfaces that lead out of the namespace
    * @param neighbours the addresses behind the uplinks that are not outside
+   * @param resolvers the servers whose queries are redirected whatever the rules
    */
-  record Plan(EgressRules rules, List<String> uplinks, List<IpPrefix> neighbours) {}
+  record Plan(
+      EgressRules rules,
+      List<String> uplinks,
+      List<IpPrefix> neighbours,
+      List<InetAddress> resolvers) {}
 
   /** An address whose port 53 a domain rule has opened. */
   private record Server(PortRange.Protocol protocol, String name, InetAddress address) {
@@ -81,7 +87,8 @@ final class Interception implements AutoCloseable {
   private volatile Set<Server> committed = Set.of();
 
   private final Deque<Server> oldestFirst = new ArrayDeque<>();
-  private volatile Plan plan = new Plan(new EgressRules(List.of()), List.of(), List.of());
+  private volatile Plan plan =
+      new Plan(new EgressRules(List.of()), List.of(), List.of(), List.of());
   private boolean closed;
 
   Interception(NetworkNamespace namespace, int udpPort, int tcpPort, boolean standby) {
@@ -101,7 +108,7 @@ final class Interception implements AutoCloseable {
 
   /** Stops redirecting new queries. */
   synchronized void drain() {
-    apply(new Plan(plan.rules(), List.of(), List.of()));
+    apply(new Plan(plan.rules(), List.of(), List.of(), List.of()));
   }
 
   /** Exempts the addresses whose port 53 a rule for the name opens. Does not block. */
@@ -154,10 +161,19 @@ final class Interception implements AutoCloseable {
     }
     for (PortRange.Protocol protocol : PROTOCOLS) {
       int port = protocol == PortRange.Protocol.UDP ? udpPort : tcpPort;
+      int zone = protocol == PortRange.Protocol.UDP ? port : QueryRedirect.TCP_ZONE;
       toPort(table.rule("input"), protocol, port).afterDnat().accept();
       toPort(table.rule("input"), protocol, port).drop();
+      for (InetAddress resolver : plan.resolvers()) {
+        toPort(table.rule("local-zone").to(resolver), protocol, PORT)
+            .setOriginalConntrackZone(zone)
+            .accept();
+        toPort(table.rule("local-nat").to(resolver), protocol, PORT)
+            .nat()
+            .toSenderPort(resolver instanceof Inet6Address, port);
+      }
       for (String base : List.of("local-zone", "nested-zone")) {
-        table.rule(select(table, base, protocol)).setOriginalConntrackZone(port).accept();
+        table.rule(select(table, base, protocol)).setOriginalConntrackZone(zone).accept();
       }
       table.rule(select(table, "nested-nat", protocol)).protocol(protocol.number()).redirect(port);
       String local = select(table, "local-nat", protocol);

@@ -52,10 +52,8 @@ final class MovedResolver {
       new TreeMap<>(listeners)
           .forEach(
               (protocol, listener) -> {
-                query(table.rule(zone), protocol)
-                    .in(asked)
-                    .setConntrackZone(listener.getPort())
-                    .accept();
+                QueryRedirect.track(
+                    query(table.rule(zone), protocol).in(asked), protocol, listener.getPort());
                 query(table.rule(nat), protocol)
                     .in(asked)
                     .nat()

@@ -22,6 +22,8 @@ import java.util.Objects;
  * <p>A NAT binding outlives its rule, so a client that keeps its socket, as nginx does, would stay
  * pinned to the previous resolver. Redirected flows are therefore tracked in a separate conntrack
  * zone, numbered after the target port, whose entries stop matching as soon as the table is gone.
+ * TCP is the opposite case: a connection must stay with the resolver that accepted it, so all
+ * resolvers share one zone for it.
  */
 public final class QueryRedirect {
   /** Queries from this source reach Docker's resolver. */
@@ -31,7 +33,7 @@ public final class QueryRedirect {
   public static final InetSocketAddress STANDBY_BYPASS =
       Objects.requireNonNull(Upstream.AGENT.source());
 
-  private static final String PREFIX = "weft-dns-";
+  static final int TCP_ZONE = 53;
   private static final String NO_AGENT_CHAIN = "no-agent";
   private static final int AFTER_AGENT_DNAT = -105;
   private static final int CLOSED_PORT = 1;
@@ -44,9 +46,9 @@ public final class QueryRedirect {
 
   private QueryRedirect() {}
 
-  /** Installs the table in the calling thread's namespace. */
-  static LinuxNftables install(InetSocketAddress udp, InetSocketAddress tcp) {
-    return create(PREFIX, 0, udp, tcp, true);
+  /** Installs the table in the calling thread's namespace. A standby's precedes any agent's. */
+  static LinuxNftables install(boolean standby, InetSocketAddress udp, InetSocketAddress tcp) {
+    return create(table(standby, udp), standby ? -1 : 0, udp, tcp, true);
   }
 
   static void remove(LinuxNftables owner, Table table) {
@@ -54,18 +56,14 @@ public final class QueryRedirect {
   }
 
   /** The table that {@link #install} creates. */
-  static Table table(InetSocketAddress udp) {
-    return Table.inet(PREFIX + udp.getPort());
-  }
-
-  /** Redirects queries to a standby resolver, which takes precedence over any agent's. */
-  static LinuxNftables installStandby(InetSocketAddress udp, InetSocketAddress tcp) {
-    return create("weft-dns-standby-", -1, udp, tcp, true);
+  static Table table(boolean standby, InetSocketAddress udp) {
+    // The port makes the name unique while a previous resolver is still closing.
+    return Table.inet((standby ? "weft-dns-standby-" : "weft-dns-") + udp.getPort());
   }
 
   /** Keeps translating a resolver's responses after its main table is gone. */
   static LinuxNftables installDrain(InetSocketAddress udp, InetSocketAddress tcp) {
-    return create("weft-dns-drain-", -1, udp, tcp, false);
+    return create(Table.inet("weft-dns-drain-" + udp.getPort()), -1, udp, tcp, false);
   }
 
   /**
@@ -105,10 +103,9 @@ public final class QueryRedirect {
   }
 
   private static LinuxNftables create(
-      String prefix, int priority, InetSocketAddress udp, InetSocketAddress tcp, boolean queries) {
-    // The port makes the name unique while a previous resolver is still closing.
+      Table name, int priority, InetSocketAddress udp, InetSocketAddress tcp, boolean queries) {
     return LinuxNftables.writeOwned(
-        Table.inet(prefix + udp.getPort()),
+        name,
         table -> {
           table.chain(ZONE_CHAIN, TableChange.OUTPUT, BEFORE_CONNTRACK + priority);
           table.natChain(NAT_CHAIN, TableChange.OUTPUT, BEFORE_DOCKER_DNAT + priority);
@@ -124,8 +121,7 @@ public final class QueryRedirect {
           if (queries && priority < 0) {
             refuseWithoutAgent(table);
           }
-          trackResponses(table, UDP, udp);
-          trackResponses(table, TCP, tcp);
+          track(sentFrom(table.rule(ZONE_CHAIN), UDP, udp), UDP, udp.getPort());
         });
   }
 
@@ -140,12 +136,14 @@ public final class QueryRedirect {
 
   private static void redirectQueries(Ruleset table, int protocol, InetSocketAddress to) {
     int port = to.getPort();
-    sentTo(table.rule(ZONE_CHAIN), protocol, Resolver.ADDRESS).setConntrackZone(port).accept();
+    track(sentTo(table.rule(ZONE_CHAIN), protocol, Resolver.ADDRESS), protocol, port);
     sentTo(table.rule(NAT_CHAIN), protocol, Resolver.ADDRESS).nat().to(to.getAddress(), port);
   }
 
-  private static void trackResponses(Ruleset table, int protocol, InetSocketAddress from) {
-    sentFrom(table.rule(ZONE_CHAIN), protocol, from).setConntrackZone(from.getPort()).accept();
+  /** Ends a rule by putting the flow in the zone of the resolver that listens on the port. */
+  static void track(RuleWriter rule, int protocol, int port) {
+    (protocol == TCP ? rule.setOriginalConntrackZone(TCP_ZONE) : rule.setConntrackZone(port))
+        .accept();
   }
 
   private static RuleWriter sentFrom(RuleWriter rule, int protocol, InetSocketAddress from) {

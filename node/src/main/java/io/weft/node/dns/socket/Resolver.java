@@ -53,8 +53,11 @@ public final class Resolver implements AutoCloseable {
   private @Nullable ClaimVerifier claims;
   private @Nullable LinuxNftables redirect;
 
-  /** The table that closing {@link #redirect} may not remove, since a watcher shares the socket. */
-  private volatile @Nullable Table sharedTable;
+  /**
+   * The table of {@link #redirect}. Closing that socket would not remove it atomically, and not at
+   * all while a watcher shares the socket.
+   */
+  private volatile @Nullable Table redirectTable;
 
   private @Nullable LinuxNftables responses;
   private @Nullable LinuxNftables guard;
@@ -123,11 +126,12 @@ public final class Resolver implements AutoCloseable {
         listen(new InetSocketAddress(guarded ? EngineGuard.LISTENER : ADDRESS.getAddress(), 0));
     if (loop.isStandby()) {
       responses = QueryRedirect.installDrain(bound.udp(), bound.tcp());
-      return Optional.of(QueryRedirect.installStandby(bound.udp(), bound.tcp()));
+      redirectTable = QueryRedirect.table(true, bound.udp());
+      return Optional.of(QueryRedirect.install(true, bound.udp(), bound.tcp()));
     }
     try {
-      LinuxNftables owner = QueryRedirect.install(bound.udp(), bound.tcp());
-      sharedTable = QueryRedirect.table(bound.udp());
+      LinuxNftables owner = QueryRedirect.install(false, bound.udp(), bound.tcp());
+      redirectTable = QueryRedirect.table(false, bound.udp());
       return Optional.of(owner);
     } catch (LibcException | NetlinkException e) {
       if (engine != Engine.ABSENT) {
@@ -171,7 +175,7 @@ public final class Resolver implements AutoCloseable {
                 local));
     register(
         new ServerBootstrap()
-            .childHandler(TcpHandler.initializer(pipeline, loop.connectionQuota(), channels)),
+            .childHandler(TcpHandler.initializer(pipeline, loop.connections(), channels)),
         tcp);
     return new Bound(udp.localAddress(), tcp.localAddress(), List.of(udp, tcp));
   }
@@ -220,7 +224,7 @@ public final class Resolver implements AutoCloseable {
         .thenComposeAsync(ClaimVerifier::verify, loop.eventLoop());
   }
 
-  /** Also answers the queries for outside servers that the plan selects. */
+  /** Also answers the queries for the other servers that the plan selects. */
   void intercept(Interception.Plan plan) {
     Interception current = interception;
     if (current != null) {
@@ -265,8 +269,8 @@ public final class Resolver implements AutoCloseable {
     if (redirect == null) {
       return;
     }
-    Table table = sharedTable;
-    sharedTable = null;
+    Table table = redirectTable;
+    redirectTable = null;
     try {
       if (table != null) {
         QueryRedirect.remove(redirect, table);
@@ -285,7 +289,7 @@ public final class Resolver implements AutoCloseable {
 
   /** Lets the redirect table outlast this resolver, for as long as a watcher holds its socket. */
   void leaveRedirect() {
-    sharedTable = null;
+    redirectTable = null;
   }
 
   /**

@@ -7,11 +7,13 @@ import io.weft.node.dns.pipeline.Scope;
 import io.weft.node.dns.state.DnsState;
 import io.weft.node.dns.state.DnsState.Client;
 import io.weft.node.dns.state.Scopes;
+import io.weft.overlay.dns.EgressRules;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.LinkState;
 import io.weft.vxlan.kernel.LinuxKernel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +77,8 @@ public final class ResolverSet {
 
   private PersistentMap<String, Client> clientsById = PersistentMap.empty();
 
-  private record Running(Resolver resolver, Resolver.Engine engine, List<Client> clients) {
+  private record Running(
+      Resolver resolver, Resolver.Engine engine, List<Client> clients, List<InetAddress> replaced) {
     CompletableFuture<Void> verifyClaims() {
       return engine != Resolver.Engine.ABSENT
               && (Scopes.rulesOf(clients).limitsNames()
@@ -270,7 +273,7 @@ public final class ResolverSet {
       resolver = new Resolver(loop, stats, open(clients.getFirst(), inode), null, engine, scope);
       LOG.debug("event=dns-started netns=\"{}\"", clients.getFirst().netns());
     }
-    Running started = new Running(resolver, engine, clients);
+    Running started = new Running(resolver, engine, clients, scopes.resolvers(clients));
     running.put(inode, started);
     var _ = started.verifyClaims();
     try {
@@ -285,8 +288,13 @@ public final class ResolverSet {
   }
 
   private void intercept(Inode inode, Resolver resolver, List<Client> clients) {
+    List<InetAddress> replaced = scopes.resolvers(clients);
     if (!Scopes.rulesOf(clients).limitsNames()) {
-      resolver.stopIntercepting();
+      if (replaced.isEmpty()) {
+        resolver.stopIntercepting();
+      } else {
+        resolver.intercept(new Interception.Plan(EgressRules.NONE, List.of(), List.of(), replaced));
+      }
       return;
     }
     List<LinkState> links = resolver.links();
@@ -301,16 +309,19 @@ public final class ResolverSet {
     }
     resolver.intercept(
         new Interception.Plan(
-            Scopes.rulesOf(clients), List.copyOf(uplinks), scopes.neighbours(clients)));
+            Scopes.rulesOf(clients), List.copyOf(uplinks), scopes.neighbours(clients), replaced));
   }
 
-  /** Follows the containers on the other drivers' networks, whose DNS servers are not outside. */
+  /**
+   * Follows the other drivers' networks: podman's resolvers, and containers, which are not outside.
+   */
   public void updateNeighbours() {
     Map.copyOf(running)
         .forEach(
             (inode, one) -> {
-              if (one.engine() == Resolver.Engine.GUARDED
-                  && scopes.otherNetworks(one.clients()).findAny().isPresent()) {
+              if (!one.replaced().equals(scopes.resolvers(one.clients()))
+                  || (one.engine() == Resolver.Engine.GUARDED
+                      && scopes.otherNetworks(one.clients()).findAny().isPresent())) {
                 update(inode);
               }
             });

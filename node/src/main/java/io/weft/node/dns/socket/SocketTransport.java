@@ -17,6 +17,7 @@ import io.weft.node.dns.upstream.Upstream;
 import io.weft.node.dns.wire.Query;
 import io.weft.node.dns.wire.Response;
 import io.weft.node.dns.wire.ResponseWriter;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -32,13 +33,13 @@ import org.jspecify.annotations.Nullable;
 final class SocketTransport implements Transport {
   private final DnsLoop loop;
   private final ChannelGroup channels;
-  private final Quota quota;
+
   private final NetworkNamespace container;
 
   SocketTransport(DnsLoop loop, ChannelGroup channels, NetworkNamespace container) {
     this.loop = loop;
     this.channels = channels;
-    this.quota = loop.forwardQuota();
+
     this.container = container;
   }
 
@@ -50,7 +51,8 @@ final class SocketTransport implements Transport {
   @Override
   public CompletableFuture<Outcome> exchange(
       Upstream server, Query query, boolean tcp, int timeoutMillis) {
-    Channel channel = open(tcp, server.inside());
+    Object owner = Map.entry(this, server);
+    Channel channel = loop.forwards().makeRoom(owner) ? open(tcp, server.inside()) : null;
     if (channel == null) {
       return CompletableFuture.completedFuture(Outcome.Failure.NO_SOCKET);
     }
@@ -64,11 +66,8 @@ final class SocketTransport implements Transport {
     channel.pipeline().addLast(receiver);
     loop.eventLoop().register(channel);
     channels.add(channel);
-    Runnable expire =
-        () -> {
-          receiver.outcome = Outcome.Failure.TIMEOUT;
-          channel.close();
-        };
+    loop.forwards().add(owner, channel, () -> receiver.end(channel, Outcome.Failure.NO_SOCKET));
+    Runnable expire = () -> receiver.end(channel, Outcome.Failure.TIMEOUT);
     Future<?> timeout = loop.eventLoop().schedule(expire, timeoutMillis, TimeUnit.MILLISECONDS);
     CompletableFuture<Outcome> result = new CompletableFuture<>();
     result.whenComplete((_, _) -> channel.close());
@@ -77,7 +76,6 @@ final class SocketTransport implements Transport {
         .addListener(
             _ -> {
               timeout.cancel(false);
-              quota.release();
               result.complete(receiver.outcome);
             });
     // After a failed connect the write fails too, which closes the channel.
@@ -92,14 +90,11 @@ final class SocketTransport implements Transport {
   }
 
   private @Nullable Channel open(boolean tcp, boolean inside) {
-    if (!quota.tryAcquire()) {
-      return null;
-    }
+
     Supplier<Channel> factory = tcp ? NioSocketChannel::new : NioDatagramChannel::new;
     try {
       return inside ? loop.openIn(container, factory) : factory.get();
     } catch (RuntimeException e) { // Out of descriptors, or the namespace was just closed.
-      quota.release();
       return null;
     }
   }
@@ -137,13 +132,17 @@ final class SocketTransport implements Transport {
       this.query = query;
     }
 
+    void end(Channel channel, Outcome result) {
+      outcome = result;
+      channel.close();
+    }
+
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object message) {
       ByteBuf in = message instanceof DatagramPacket packet ? packet.content() : (ByteBuf) message;
       Response response = context.channel().isOpen() ? Response.read(query, in) : null;
       if (response != null) {
-        outcome = new Outcome.Responded(response);
-        context.close();
+        end(context.channel(), new Outcome.Responded(response));
       }
     }
 

@@ -12,6 +12,7 @@ import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.weft.node.dns.pipeline.Pipeline;
 import io.weft.node.dns.wire.Query;
+import java.util.concurrent.CompletableFuture;
 
 /** Serves DNS over one TCP connection, with pipelining (RFC 7766). */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel.
@@ -21,20 +22,24 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
   private final Pipeline pipeline;
 
+  /** Completes with the first query, or without one when the connection closes. */
+  private final CompletableFuture<Void> used = new CompletableFuture<>();
+
   private TcpHandler(Pipeline pipeline) {
     this.pipeline = pipeline;
+    pipeline.expect(used);
   }
 
-  /** Sets up accepted connections, and closes those beyond the quota. */
-  static ChannelHandler initializer(Pipeline pipeline, Quota quota, ChannelGroup channels) {
+  /** Sets up accepted connections, and closes those beyond the namespace's share. */
+  static ChannelHandler initializer(Pipeline pipeline, SocketPool pool, ChannelGroup channels) {
     return new ChannelInitializer<Channel>() {
       @Override
       protected void initChannel(Channel channel) {
-        if (!quota.tryAcquire()) {
+        if (!pool.makeRoom(pipeline)) {
           channel.close();
           return;
         }
-        channel.closeFuture().addListener(_ -> quota.release());
+        pool.add(pipeline, channel, channel::close);
         addFraming(channel, Query.MAX_BYTES);
         // Behind the framing, so that a trickle of bytes does not reset the timeout.
         channel.pipeline().addLast(new ReadTimeoutHandler(IDLE_SECONDS), new TcpHandler(pipeline));
@@ -61,7 +66,13 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
       pipeline
           .respond(query, true)
           .thenAccept(response -> context.writeAndFlush(response.message()));
+      used.complete(null);
     }
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    used.complete(null);
   }
 
   @Override

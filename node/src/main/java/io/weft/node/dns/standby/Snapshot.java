@@ -109,6 +109,7 @@ record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
       }
     }
     sandbox.servers().forEach(server -> out.addServers(encode(server)));
+    sandbox.resolvers().forEach(resolver -> out.addResolvers(encode(resolver)));
     return out.build();
   }
 
@@ -207,7 +208,10 @@ record Snapshot(DnsState state, Map<String, EngineSandbox> sandboxes) {
                 one.getInternal(),
                 list(one.getContainersList(), container));
     return new EngineSandbox(
-        list(in.getAttachmentsList(), attachment), list(in.getServersList(), ip), in.getNetAdmin());
+        list(in.getAttachmentsList(), attachment),
+        list(in.getServersList(), ip),
+        in.getNetAdmin(),
+        list(in.getResolversList(), ip));
   }
 
   private static <P, T> List<T> list(List<P> protos, Decoder<P, T> each)

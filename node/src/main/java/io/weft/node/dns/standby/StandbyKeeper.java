@@ -28,8 +28,9 @@ public final class StandbyKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyKeeper.class);
   private static final Duration DEBOUNCE = Duration.ofMillis(100);
   private static final Duration RETRY = Duration.ofSeconds(5);
-  private static final Duration HANDOVER = Duration.ofSeconds(2);
-  private static final Duration EARLY_START = Duration.ofSeconds(30);
+
+  /** The longest wait for a standby, whose start takes longer with every container. */
+  private static final Duration HANDOVER = Duration.ofSeconds(45);
 
   /** Saving takes at most one part in this many of a core. */
   private static final int COST_FACTOR = 50;
@@ -85,7 +86,7 @@ public final class StandbyKeeper implements AutoCloseable {
       return () -> {};
     }
     Watcher watcher = new Watcher(file, token.get(), List.of());
-    if (!watcher.trigger(EARLY_START)) {
+    if (!watcher.trigger(HANDOVER)) {
       throw new IOException("the standby resolver did not start; see " + file.log());
     }
     return watcher::kill;
@@ -193,7 +194,7 @@ public final class StandbyKeeper implements AutoCloseable {
     }
   }
 
-  /** Starts the standby and waits briefly until it serves, so that a planned stop has no gap. */
+  /** Starts the standby, and finishes the queries in flight, so that a planned stop loses none. */
   @Override
   public synchronized void close() throws IOException {
     if (saved != null && !Files.exists(file.path())) {
@@ -205,6 +206,7 @@ public final class StandbyKeeper implements AutoCloseable {
     watcher = null;
     if (last != null) {
       boolean _ = last.trigger(HANDOVER);
+      service.awaitQueries();
     }
   }
 }

@@ -14,10 +14,10 @@ import java.util.Optional;
 public final class StandbyMain {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** The time for queries in flight to end. */
-  private static final Duration DRAIN = Duration.ofSeconds(1);
-
-  /** An agent that runs for this many polls without taking over has another socket. */
+  /**
+   * An agent that runs for this many polls, and one more for each client, without taking over has
+   * another socket.
+   */
   private static final int OTHER_AGENT_POLLS = 150;
 
   private StandbyMain() {}
@@ -59,7 +59,7 @@ public final class StandbyMain {
       Thread.sleep(POLL);
       running = NamespaceClaim.isHeld(NamespaceClaim.AGENT) ? running + 1 : 0;
       polls++;
-      if (running == OTHER_AGENT_POLLS) {
+      if (running == OTHER_AGENT_POLLS + snapshot.state().clients().size()) {
         // If an agent has run throughout, its restart was abandoned, and it still needs the file.
         if (running < polls) {
           file.delete();
@@ -68,6 +68,6 @@ public final class StandbyMain {
       }
     }
     service.drain();
-    Thread.sleep(DRAIN);
+    service.awaitQueries();
   }
 }

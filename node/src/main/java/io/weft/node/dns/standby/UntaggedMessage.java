@@ -10,10 +10,15 @@ import java.io.IOException;
  * tags, after a count if the field is repeated or optional.
  */
 final class UntaggedMessage {
+  private static final int FIRST_NEWER_FIELD = 16;
+
   private UntaggedMessage() {}
 
   static <B extends Message.Builder> B read(CodedInputStream in, B message) throws IOException {
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.getNumber() >= FIRST_NEWER_FIELD) {
+        break;
+      }
       boolean counted = field.isRepeated() || field.toProto().getProto3Optional();
       for (int left = counted ? in.readUInt32() : 1; left > 0; left--) {
         Object value =

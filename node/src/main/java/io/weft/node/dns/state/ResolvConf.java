@@ -38,7 +38,8 @@ public final class ResolvConf {
     }
   }
 
-  private static Stream<InetAddress> parse(String address) {
+  /** Empty if the text is not an address. */
+  public static Stream<InetAddress> parse(String address) {
     try {
       return Stream.of(InetAddress.ofLiteral(address));
     } catch (IllegalArgumentException e) {

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Scopes {
+  /** The search domain of podman's bridges. */
+  public static final String PODMAN_DOMAIN = ".dns.podman";
+
   private static final long SERVERS_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path resolvConf;
@@ -115,14 +118,39 @@ public final class Scopes {
     return cached(() -> withoutEngine(zone.restrictTo(Set.of(networkId)).forHost(), List.of()));
   }
 
+  /** Also takes the place of podman's resolver, if the namespace is on one of its bridges. */
   private Scope withoutEngine(Zone visible, List<Client> clients) {
+    EngineSandbox bridges = sandboxOf(clients);
+    DockerUpstreams choice = new DockerUpstreams(bridges, visible, hostServers);
+    boolean restricted = rulesOf(clients).limitsNames();
+    List<InetAddress> own =
+        bridges.servers().stream()
+            .filter(
+                server -> !restricted || !(choice.isForgeable(server) || visible.contains(server)))
+            .toList();
+    boolean internal = visible.isInternal() && choice.isInternal();
+    boolean podman = !bridges.attachments().isEmpty();
     return new Scope(
-        visible,
-        visible.isInternal() ? null : hostServers.stream().map(Upstream::fromHost).toList(),
+        podman ? visible.replacingEngine(bridges.attachments()) : visible,
+        internal
+            ? null
+            : (own.isEmpty() ? hostServers : own).stream().map(Upstream::fromHost).toList(),
         EngineNames.KNOWN,
         domainRules(clients, Verifiers.NONE),
-        visible.isInternal(),
+        internal,
+        false,
+        query -> podman && query.hostName().endsWith(PODMAN_DOMAIN),
         false);
+  }
+
+  private EngineSandbox sandboxOf(List<Client> clients) {
+    return sandboxes.getOrDefault(
+        clients.isEmpty() ? "" : clients.getFirst().netns(), EngineSandbox.UNKNOWN);
+  }
+
+  /** The addresses of podman's resolver in a namespace, whose queries Weft answers. */
+  public List<InetAddress> resolvers(List<Client> clients) {
+    return sandboxOf(clients).resolvers();
   }
 
   private static ClientRules domainRules(List<Client> clients, Verifiers verifiers) {
@@ -157,18 +185,21 @@ public final class Scopes {
     } else if (isolated && names != EngineNames.PENDING) {
       servers = choice.filtered(rules);
     }
-    Zone searched =
-        engine.equals(servers)
-            ? visible.searchedAs(attachments)
-            : visible.replacingEngine(attachments);
+    Zone complete = visible.replacingEngine(attachments);
+    boolean viaEngine = engine.equals(servers);
     boolean guarded = rules.limitsNames() && !attachments.isEmpty() && !choice.sandbox().netAdmin();
     return new Scope(
-        searched,
+        viaEngine ? visible.searchedAs(attachments) : complete,
         servers,
         names,
         domainRules(clients, choice.verifiers(rules.limitsNames())),
         choice.isInternal(),
-        guarded);
+        guarded,
+        query ->
+            viaEngine
+                && !Zone.yieldsToUpstream(
+                    query.name(), query.type(), complete.lookup(query.name(), query.type())),
+        false);
   }
 
   public static EgressRules rulesOf(List<Client> clients) {

@@ -15,7 +15,10 @@ public final class Failover {
 
   private Failover() {}
 
-  /** Returns the first response other than SERVFAIL or REFUSED, or else the last outcome. */
+  /**
+   * Returns the first response other than SERVFAIL, REFUSED or a referral, or else the last
+   * outcome.
+   */
   public static CompletableFuture<Outcome> query(
       Transport transport, List<Upstream> servers, Query query, boolean tcp) {
     if (servers.isEmpty()) {
@@ -35,7 +38,8 @@ public final class Failover {
 
   private static boolean isFinal(Outcome outcome) {
     return outcome instanceof Outcome.Responded(Response response)
-        ? !response.is(DnsResponseCode.SERVFAIL) && !response.is(DnsResponseCode.REFUSED)
-        : outcome == Outcome.Failure.NO_SOCKET;
+        && !response.is(DnsResponseCode.SERVFAIL)
+        && !response.is(DnsResponseCode.REFUSED)
+        && response.referral() == null;
   }
 }

@@ -14,7 +14,7 @@ public sealed interface Outcome {
     TIMEOUT,
     /** The port is closed, or no route leads to the server. */
     UNREACHABLE,
-    /** The query was not sent, so this says nothing about the server. */
+    /** The query got no socket or lost it to another, so this says nothing about the server. */
     NO_SOCKET
   }
 

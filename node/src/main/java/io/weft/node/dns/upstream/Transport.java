@@ -23,6 +23,6 @@ public interface Transport extends Executor {
   /** An unpredictable ID. */
   int nextQueryId();
 
-  /** A transport whose sockets do not count against this one's limit. */
+  /** A transport whose sockets do not count against this one's limit for each server. */
   Transport withOwnQuota();
 }

@@ -2,15 +2,20 @@ package io.weft.node.dns.upstream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.weft.collect.BoundedMap;
 import io.weft.node.dns.wire.Query;
 import io.weft.node.dns.wire.Response;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queries the servers of forwarded zones for one namespace. It tries the next server while it still
@@ -25,6 +30,9 @@ public final class ZoneForwarder {
   /** The timeout of an exchange, below the 5 s that glibc, musl and Go wait. */
   private static final int TIMEOUT_MILLIS = 3_000;
 
+  /** How long a referral waits for another server, which may be recursive. */
+  private static final int REFERRAL_MILLIS = 1_000;
+
   private static final int ATTEMPTS_PER_SERVER = 2;
   private static final int MAX_REMEMBERED = 256;
 
@@ -32,22 +40,24 @@ public final class ZoneForwarder {
 
   private final Transport transport;
   private final Map<Key, Exchange> exchanges = new HashMap<>();
-  private final Map<List<Upstream>, Upstream> lastResponder = new HashMap<>();
-  private int waiting;
+  private final SequencedMap<List<Upstream>, Upstream> lastResponder =
+      BoundedMap.inInsertionOrder(MAX_REMEMBERED);
 
   public ZoneForwarder(Transport transport) {
-    // An unreachable zone must not use up the quota for other names.
+    // A zone's server may also be a default one, and fail only for that zone.
     this.transport = transport.withOwnQuota();
   }
 
   /** Sends the {@link Query#minimal} query, and accepts only NOERROR, NXDOMAIN or truncation. */
   public CompletableFuture<Outcome> query(List<Upstream> servers, Query query, boolean tcp) {
-    if (servers.isEmpty() || waiting == Transport.MAX_WAITING || !query.isOrdinary()) {
+    if (servers.isEmpty() || !query.isOrdinary()) {
       return CompletableFuture.completedFuture(Outcome.Failure.NO_SOCKET);
     }
     Key key = new Key(query.minimal(0).message(), tcp, servers);
     Exchange exchange = exchanges.computeIfAbsent(key, _ -> new Exchange(key, query));
-    waiting++;
+    if (exchange.clients == Transport.MAX_WAITING) {
+      return CompletableFuture.completedFuture(Outcome.Failure.NO_SOCKET);
+    }
     exchange.join();
     return exchange.result;
   }
@@ -61,6 +71,8 @@ public final class ZoneForwarder {
     /** The sockets and timers. */
     private final List<CompletableFuture<?>> pending = new ArrayList<>();
 
+    private final Set<Upstream> tried = new HashSet<>();
+    private @Nullable Outcome referral;
     private int clients;
     private int started;
     private int failed;
@@ -92,12 +104,18 @@ public final class ZoneForwarder {
     }
 
     private void receive(Upstream server, Outcome outcome) {
+      tried.add(server);
       if (outcome instanceof Outcome.Responded(Response response) && isUsable(response)) {
-        if (lastResponder.size() == MAX_REMEMBERED) {
-          lastResponder.clear();
+        if (response.referral() == null) {
+          lastResponder.putLast(key.servers(), server);
+          finish(outcome);
+          return;
         }
-        lastResponder.put(key.servers(), server);
-        finish(outcome);
+        referral = outcome;
+        await(transport.after(REFERRAL_MILLIS), _ -> finish(outcome));
+      }
+      if (referral != null && tried.containsAll(servers)) {
+        finish(referral);
       } else if (++failed == ATTEMPTS_PER_SERVER * servers.size()) {
         finish(Outcome.Failure.UNREACHABLE);
       } else {
@@ -112,7 +130,7 @@ public final class ZoneForwarder {
 
     private void finish(Outcome outcome) {
       exchanges.remove(key);
-      waiting -= clients;
+
       pending.forEach(future -> future.cancel(false));
       result.complete(outcome);
     }

@@ -116,11 +116,11 @@ public record Answer(
     return aliases;
   }
 
-  private static boolean isHostName(String name) {
+  static boolean isHostName(String name) {
     return !name.isEmpty() && name.indexOf(WireNames.INVALID) < 0;
   }
 
-  private static List<InetAddress> address(WireRecord record, ByteBuf data) {
+  static List<InetAddress> address(WireRecord record, ByteBuf data) {
     int length = data.readableBytes();
     boolean valid =
         (record.type() == A && length == IPV4_BYTES)

@@ -14,13 +14,17 @@ public final class Response {
   private static final int FLAGS_OFFSET = 2;
   private static final int QUESTIONS_OFFSET = 4;
   private static final int CODE_MASK = 0xf;
-  private static final Contents MALFORMED = new Contents(List.of(), List.of(), null);
+  private static final Contents MALFORMED = new Contents(List.of(), List.of(), null, null);
 
   private final Query query;
   private final byte[] message;
   private @Nullable Contents contents;
 
-  private record Contents(List<WireRecord> records, List<String> chain, @Nullable Answer answer) {}
+  private record Contents(
+      List<WireRecord> records,
+      List<String> chain,
+      @Nullable Answer answer,
+      @Nullable Referral referral) {}
 
   Response(Query query, byte[] message) {
     this.query = query;
@@ -72,6 +76,11 @@ public final class Response {
   /** Null if the response is malformed or has another question. */
   public @Nullable Answer answer() {
     return contents().answer();
+  }
+
+  /** Null for any other response. */
+  public @Nullable Referral referral() {
+    return contents().referral();
   }
 
   /** The complete records of the answer section. */
@@ -140,7 +149,19 @@ public final class Response {
       }
       List<WireRecord> records = WireRecord.readAll(in, isTruncated());
       List<String> chain = Answer.chain(in, name, records);
-      return new Contents(records, chain, Answer.read(in, name, chain, records));
+      boolean mayRefer =
+          is(DnsResponseCode.NOERROR)
+              && !hasFlag(
+                  ResponseWriter.AUTHORITATIVE
+                      | ResponseWriter.RECURSION_AVAILABLE
+                      | ResponseWriter.TRUNCATED)
+              && records.stream()
+                  .noneMatch(record -> record.section() == WireRecord.Section.ANSWER);
+      return new Contents(
+          records,
+          chain,
+          Answer.read(in, name, chain, records),
+          mayRefer ? Referral.read(in, records) : null);
     } catch (IndexOutOfBoundsException _) {
       return MALFORMED;
     }

@@ -28,7 +28,7 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
 
   public static final int TTL_SECONDS = 5;
   private static final int FLAGS_OFFSET = 2;
-  private static final int AUTHORITATIVE = 0x0400;
+  static final int AUTHORITATIVE = 0x0400;
   static final int TRUNCATED = 0x0200;
   static final int RECURSION_DESIRED = 0x0100;
   static final int RECURSION_AVAILABLE = 0x0080;

@@ -291,7 +291,8 @@ final class PipelineTest {
             enforced ? RULES : EgressRules.NONE,
             policies == Policies.AUDITED ? RULES : EgressRules.NONE,
             new Verifiers(PUBLIC, true));
-    scope = new Scope(ZONE, enforced ? PUBLIC : ENGINE, names, rules, false, false);
+    scope =
+        new Scope(ZONE, enforced ? PUBLIC : ENGINE, names, rules, false, false, _ -> false, false);
   }
 
   private Query anyQuery() {

@@ -32,7 +32,7 @@ final class InterceptionTest {
                   LinuxNftables.writeOwned(
                       Table.inet("weft-dns-outside-5300"),
                       table -> table.chain("taken", TableChange.INPUT, 0)))) {
-        var plan = new Interception.Plan(rules, List.of("eth"), List.of());
+        var plan = new Interception.Plan(rules, List.of("eth"), List.of(), List.of());
         assertThatThrownBy(() -> interception.apply(plan)).isInstanceOf(LibcException.class);
         for (int attempt = 0; attempt < 2; attempt++) {
           assertThatThrownBy(interception.exempt("ns.test", server)::join)

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.weft.node.dns.state.DnsState;
+import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.dns.Preferences;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +53,14 @@ class SnapshotFileTest {
   void everyFieldIsKept() throws IOException {
     file.write("token", SampleSnapshot.create());
     assertHoldsTheSample();
+  }
+
+  @Test
+  void podmansResolversAreKept() throws IOException {
+    List<InetAddress> resolvers = List.of(InetAddress.ofLiteral("10.89.0.1"));
+    var sandboxes = Map.of("/ns/job", new EngineSandbox(List.of(), List.of(), false, resolvers));
+    file.write("token", new Snapshot(SampleSnapshot.create().state(), sandboxes));
+    assertThat(file.read().sandboxes()).isEqualTo(sandboxes);
   }
 
   @Test
