@@ -4,7 +4,6 @@ import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
-import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.SetElement;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.KernelIds;
@@ -22,17 +21,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What conntrack shows of the connections that have a limit, as elements of their backends' sets.
+ * What conntrack shows of the connections that have a limit, as keys of {@link Places#holders}.
  *
  * @param open the connections that are established or in their handshake
  */
-record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) {
+record Census(Set<SetElement> open, Map<Places, Set<SetElement>> established) {
   static final int TCP_ESTABLISHED = 3;
   private static final Conntrack.Filter TRANSLATED =
       new Conntrack.Filter(
           PortRange.Protocol.TCP.number(), 0, ConntrackEntry.DNAT, ConntrackEntry.DNAT);
 
-  private record Route(int vni, int zone, Frontend frontend, NamedSet set) {
+  private record Route(int vni, int zone, Frontend frontend, Places places) {
     /** The host's own connections, and all on a network with a gateway, are in zone 0. */
     boolean carries(ConntrackEntry entry) {
       IpPort called = entry.destination();
@@ -64,7 +63,7 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
         for (IpPort backend : frontend.limit().backends().keySet()) {
           routes
               .computeIfAbsent(backend, _ -> new ArrayList<>())
-              .add(new Route(network.vni(), zone, frontend, LimitRules.openSet(frontend, backend)));
+              .add(new Route(network.vni(), zone, frontend, Places.of(frontend, backend)));
         }
       }
     }
@@ -78,7 +77,7 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
                   if (departed.contains(new Client(route.vni(), entry.source().ip()))) {
                     return true;
                   }
-                  census.add(route.set(), entry);
+                  census.add(route.places(), entry);
                 }
               }
               return false;
@@ -86,15 +85,15 @@ record Census(Set<SetElement> open, Map<NamedSet, Set<SetElement>> established) 
         .thenApply(_ -> census);
   }
 
-  private void add(NamedSet set, ConntrackEntry entry) {
-    SetElement element = LimitRules.element(set, entry);
+  private void add(Places places, ConntrackEntry entry) {
+    SetElement element = SetElement.of(places.holders().name(), entry.id());
     open.add(element);
     if (entry.tcpState() == TCP_ESTABLISHED) {
-      established.computeIfAbsent(set, _ -> new LinkedHashSet<>()).add(element);
+      established.computeIfAbsent(places, _ -> new LinkedHashSet<>()).add(element);
     }
   }
 
-  Set<SetElement> establishedIn(NamedSet set) {
-    return established.getOrDefault(set, Set.of());
+  Set<SetElement> establishedIn(Places places) {
+    return established.getOrDefault(places, Set.of());
   }
 }

@@ -16,14 +16,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects the sets of {@link LimitRules} from conntrack. The rules cannot count a connection that
- * is older than its set, or notice one that ends without a FIN or RST.
+ * Corrects the sets of {@link Places} from conntrack. The rules cannot count a connection that is
+ * older than its set, or notice one that ends without a FIN or RST.
  *
  * <p>Connections come and go during a scan, so only a difference that two scans show is corrected.
  */
@@ -38,9 +41,19 @@ final class LimitCounts {
       return elements.getOrDefault(set.name(), Set.of());
     }
 
-    boolean agrees(NamedSet set) {
-      return census.open().containsAll(in(set))
-          && (in(set).size() >= set.size() || in(set).containsAll(census.establishedIn(set)));
+    /** The connections that hold a place, in the form of the census. */
+    Set<SetElement> holders(Places places) {
+      return in(places.holders()).stream().map(SetElement::mappedTo).collect(Collectors.toSet());
+    }
+
+    Set<String> values(NamedSet map, Predicate<SetElement> of) {
+      return in(map).stream().filter(of).map(SetElement::value).collect(Collectors.toSet());
+    }
+  }
+
+  private record Correction(List<SetElement> deleted, List<SetElement> added) {
+    boolean isEmpty() {
+      return deleted.isEmpty() && added.isEmpty();
     }
   }
 
@@ -48,7 +61,7 @@ final class LimitCounts {
   private List<ServiceNetwork> networks = List.of();
   private Map<Integer, Integer> zones = Map.of();
   private Set<Limit> limits = Set.of();
-  private Set<NamedSet> sets = Set.of();
+  private Set<Places> sets = Set.of();
   private boolean due;
   private @Nullable CompletableFuture<Census> scan;
   private @Nullable Reading first;
@@ -69,8 +82,8 @@ final class LimitCounts {
             .filter(Frontend::isLimited)
             .map(frontend -> new Limit(frontend.service(), frontend.limit().connections()))
             .collect(Collectors.toSet());
-    Set<NamedSet> wanted = new LinkedHashSet<>();
-    LimitRules.openSets(planned).values().forEach(wanted::addAll);
+    Set<Places> wanted = new LinkedHashSet<>();
+    LimitRules.places(planned).values().forEach(wanted::addAll);
     if (!wanted.equals(sets) || !plannedZones.equals(zones)) {
       // A scan in progress knows nothing of the new sets.
       scan = null;
@@ -91,11 +104,17 @@ final class LimitCounts {
     try {
       Census census = Census.take(host.conntrack(), networks, zones, Set.of()).join();
       return sets.stream()
-          .flatMap(set -> census.establishedIn(set).stream().limit(set.size()))
+          .flatMap(set -> seat(set, census.establishedIn(set).stream().limit(set.limit())))
           .toList();
     } catch (CompletionException _) {
       return List.of(); // the recount that is due reports the cause
     }
+  }
+
+  /** The elements that give each connection a place, whose number is the connection's ID. */
+  private static Stream<SetElement> seat(Places places, Stream<SetElement> connections) {
+    return connections.flatMap(
+        id -> Stream.of(SetElement.of(places.all().name(), id.bytes()), id.mappedTo(id.bytes())));
   }
 
   private static Set<Census.Client> departed(
@@ -142,7 +161,11 @@ final class LimitCounts {
   }
 
   private Reading read(Census census) {
-    Set<String> names = sets.stream().map(NamedSet::name).collect(Collectors.toSet());
+    Set<String> names =
+        sets.stream()
+            .flatMap(set -> Stream.of(set.all(), set.holders(), set.queue()))
+            .map(NamedSet::name)
+            .collect(Collectors.toSet());
     return new Reading(
         census,
         host.nftables().elements(ServiceRuleset.INET, names::contains).stream()
@@ -151,32 +174,47 @@ final class LimitCounts {
 
   private void compare(@Nullable Reading earlier, Reading now) {
     if (earlier != null) {
-      sets.forEach(set -> correct(set, earlier, now));
-    } else if (!sets.stream().allMatch(now::agrees)) {
+      for (Places places : sets) {
+        Correction correction = correction(places, earlier, now);
+        commit(correction.deleted(), (table, e) -> table.deleteElements(e.set(), List.of(e)));
+        commit(correction.added(), (table, e) -> table.addElements(e.set(), List.of(e)));
+      }
+    } else if (!sets.stream().allMatch(places -> correction(places, now, now).isEmpty())) {
       first = now;
     }
   }
 
-  private void correct(NamedSet set, Reading earlier, Reading now) {
-    List<SetElement> ended =
-        now.in(set).stream()
-            .filter(e -> earlier.in(set).contains(e) && !now.census().open().contains(e))
-            .toList();
-    List<SetElement> uncounted =
-        now.census().establishedIn(set).stream()
-            .filter(earlier.census().establishedIn(set)::contains)
-            .filter(e -> !earlier.in(set).contains(e) && !now.in(set).contains(e))
-            .limit(Math.max(0, set.size() - now.in(set).size() + ended.size()))
-            .toList();
-    for (int i = 0; i < Math.max(ended.size(), uncounted.size()); i += BATCH) {
-      List<SetElement> deleted = ended.stream().skip(i).limit(BATCH).toList();
-      List<SetElement> added = uncounted.stream().skip(i).limit(BATCH).toList();
-      commit(
-          table -> {
-            table.deleteElements(set.name(), deleted);
-            table.addElements(set.name(), added);
-          });
+  private static Correction correction(Places places, Reading earlier, Reading now) {
+    Set<SetElement> ended =
+        now.in(places.holders()).stream()
+            .filter(earlier.in(places.holders())::contains)
+            .filter(holder -> !now.census().open().contains(holder.mappedTo()))
+            .collect(Collectors.toSet());
+    Set<SetElement> uncounted = new LinkedHashSet<>(now.census().establishedIn(places));
+    uncounted.retainAll(earlier.census().establishedIn(places));
+    List<Reading> both = List.of(earlier, now);
+    both.forEach(reading -> uncounted.removeAll(reading.holders(places)));
+    Set<String> used = new HashSet<>();
+    for (Reading reading : both) {
+      used.addAll(reading.values(places.holders(), holder -> !ended.contains(holder)));
+      // Queued places give way to open connections that have none.
+      used.addAll(reading.values(places.queue(), _ -> uncounted.isEmpty()));
     }
+    List<SetElement> unused =
+        now.in(places.all()).stream()
+            .filter(
+                place -> earlier.in(places.all()).contains(place) && !used.contains(place.key()))
+            .toList();
+    int room = Math.max(0, places.limit() - now.in(places.all()).size() + unused.size());
+    return new Correction(
+        Stream.concat(ended.stream(), unused.stream()).toList(),
+        seat(places, uncounted.stream().limit(room)).toList());
+  }
+
+  private void commit(List<SetElement> elements, BiConsumer<TableEditor, SetElement> edit) {
+    elements.stream()
+        .gather(Gatherers.windowFixed(BATCH))
+        .forEach(batch -> commit(table -> batch.forEach(element -> edit.accept(table, element))));
   }
 
   private void commit(Consumer<TableEditor> edits) {

@@ -20,7 +20,6 @@ import io.weft.vxlan.desired.ServiceNetwork;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,73 +30,26 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Renders connection limits. Each backend has a set of its open connections, whose size is the
- * limit. The kernel adds to a set atomically, and a rule that finds it full does not match.
+ * Renders connection limits. A connection goes to the first backend that has one of its {@link
+ * Places} for it. The kernel adds to a set atomically, and a rule that finds it full does not
+ * match.
  *
  * <pre>
  * chain svc-F      { numgen inc mod N vmap &#64;picks-F; jump svc-F-to-A; jump svc-F-to-B }
- * chain svc-F-to-A { update &#64;open-A { connection } dnat to A }
+ * chain svc-F-to-A { jump take-A; update &#64;places-A { ct id map &#64;holders-A } dnat to A }
  * chain limits     { translated address vmap &#64;limited }
- * chain limit-A    { connection &#64;open-A: prolong it, or expire it on FIN or RST }
+ * chain limit-A    { prolong the connection's place, or jump release-A on FIN or RST }
  * </pre>
  */
 final class LimitRules {
   private static final int TCP = PortRange.Protocol.TCP.number();
   private static final int FIN_RST = 1 | 4;
   private static final int OPEN = KernelIds.CONNMARK_OPEN;
-  private static final int IPV6_BYTES = 16;
-
-  /** Outlasts the pauses before a SYN's first three retransmissions. */
-  private static final int HANDSHAKE_MILLIS = 5_000;
-
-  /** Conntrack's default for an idle connection. */
-  private static final int ESTABLISHED_MILLIS = 432_000_000;
-
-  /**
-   * One tick of the slowest kernel clock; a timeout of no ticks would mean the set's default. The
-   * rules expire an element instead of deleting it, because older kernels keep counting a deleted
-   * one.
-   */
-  private static final int CLOSED_MILLIS = 10;
-
-  private static final int MIN_GC_MILLIS = 20;
-
-  /** Garbage collection walks the whole set, so a large one is collected less often. */
-  private static final int GC_ELEMENTS_PER_MILLI = 50;
 
   /** The rules that follow open connections, which all frontends share. */
   record Tracking(Ruleset rules, List<SetElement> elements) {}
 
   private LimitRules() {}
-
-  /** The set of a backend's open connections, which the service's ports and IP versions share. */
-  static NamedSet openSet(Frontend frontend, IpPort backend) {
-    int size = frontend.limit().connections();
-    String name = "open-" + frontend.service() + "-" + endpointId(frontend, backend) + "-" + size;
-    return NamedSet.dynamic(name, ESTABLISHED_MILLIS, key(true).toArray(Field[]::new))
-        .bounded(size, Math.max(MIN_GC_MILLIS, size / GC_ELEMENTS_PER_MILLI));
-  }
-
-  /** An IPv4 address is repeated to fill the place of an IPv6 address. */
-  private static List<Field> key(boolean ipv6) {
-    int copies = IPV6_BYTES / Field.source(ipv6).bytes();
-    List<Field> key = new ArrayList<>(Collections.nCopies(copies, Field.originalSource(ipv6)));
-    key.add(Field.ORIGINAL_SOURCE_PORT);
-    key.addAll(Collections.nCopies(copies, Field.originalDestination(ipv6)));
-    key.add(Field.ORIGINAL_DESTINATION_PORT);
-    return key;
-  }
-
-  /** The element that the rules add for a connection. */
-  static SetElement element(NamedSet set, ConntrackEntry connection) {
-    List<byte[]> key = new ArrayList<>();
-    for (IpPort end : List.of(connection.source(), connection.destination())) {
-      byte[] address = end.ip().getAddress();
-      key.addAll(Collections.nCopies(IPV6_BYTES / address.length, address));
-      key.add(ServiceRuleset.port(end.port()));
-    }
-    return SetElement.of(set.name(), key.toArray(byte[][]::new));
-  }
 
   /**
    * Fills a chain that tries the algorithm's choice and then every other backend of the group, and
@@ -138,40 +90,47 @@ final class LimitRules {
   /** Adds a chain that sends a connection to the backend if it has room, and returns its name. */
   private static String admit(Ruleset rules, String parent, Frontend frontend, IpPort backend) {
     String chain = parent + "-to-" + endpointId(frontend, backend);
+    Places places = Places.of(frontend, backend);
+    rules.rule(chain).jump(places.take());
     rules
         .rule(chain)
         .family(frontend.isIpv6())
         .protocol(TCP)
-        .update(openSet(frontend, backend), key(frontend.isIpv6()), HANDSHAKE_MILLIS)
+        .sets()
+        .get(places.holders())
+        .update(places.all(), Places.HANDSHAKE_MILLIS)
+        .then()
         .nat()
         .markConnection(OPEN, OPEN)
         .nat()
         .to(backend.ip(), backend.port());
+    rules.rule(chain).sets().get(places.holders()).delete(places.holders()).then().end();
     return chain;
   }
 
-  /** The sets of each backend address, which several services may select. */
-  static Map<InetAddress, Set<NamedSet>> openSets(List<ServiceNetwork> networks) {
-    Map<InetAddress, Set<NamedSet>> sets = new LinkedHashMap<>();
+  /** The places of each backend address, which several services may select. */
+  static Map<InetAddress, Set<Places>> places(List<ServiceNetwork> networks) {
+    Map<InetAddress, Set<Places>> sets = new LinkedHashMap<>();
     for (Frontend frontend : Connections.frontends(networks).filter(Frontend::isLimited).toList()) {
       for (IpPort backend : frontend.limit().backends().keySet()) {
         sets.computeIfAbsent(backend.ip(), _ -> new LinkedHashSet<>())
-            .add(openSet(frontend, backend));
+            .add(Places.of(frontend, backend));
       }
     }
     return sets;
   }
 
-  /** Renders nothing if there are no sets. */
-  static Tracking tracking(Map<InetAddress, Set<NamedSet>> openSets) {
+  /** Renders nothing if there are no limits. */
+  static Tracking tracking(Map<InetAddress, Set<Places>> places) {
     Ruleset rules = new Ruleset(ServiceRuleset.INET);
     List<SetElement> elements = new ArrayList<>();
     Set<Boolean> families = new LinkedHashSet<>();
-    openSets.forEach(
+    places.values().stream().flatMap(Set::stream).distinct().forEach(one -> one.render(rules));
+    places.forEach(
         (backend, sets) -> {
           boolean ipv6 = backend instanceof Inet6Address;
           String chain = "limit-" + IpAddress.of(backend).toString().replace(':', '_');
-          track(rules, chain, ipv6, sets);
+          track(rules, chain, sets);
           elements.add(SetElement.of(limited(ipv6).name(), backend.getAddress()).jumpingTo(chain));
           families.add(ipv6);
         });
@@ -186,23 +145,34 @@ final class LimitRules {
   }
 
   /** The first FIN or RST clears the mark, so that the ACKs that follow prolong nothing. */
-  private static void track(Ruleset rules, String chain, boolean ipv6, Set<NamedSet> sets) {
+  private static void track(Ruleset rules, String chain, Set<Places> limits) {
     Supplier<RuleWriter> ordinary =
         () -> rules.rule(chain).protocol(TCP).has(TCP_FLAGS, FIN_RST, 0);
     int assured = ConntrackEntry.ASSURED;
-    for (NamedSet set : sets) {
+    for (Places places : limits) {
       for (boolean established : List.of(true, false)) {
+        int millis = established ? Places.ESTABLISHED_MILLIS : Places.HANDSHAKE_MILLIS;
         ordinary
             .get()
             .has(CONNECTION_MARK, OPEN, OPEN)
             .has(CONNECTION_STATUS, assured, established ? assured : 0)
-            .refresh(set, key(ipv6), established ? ESTABLISHED_MILLIS : HANDSHAKE_MILLIS)
+            .sets()
+            .get(places.holders())
+            .update(places.holders(), millis)
+            .update(places.all(), millis)
+            .then()
             .accept();
       }
     }
     ordinary.get().accept();
     rules.rule(chain).nat().markConnection(OPEN, 0).end();
-    sets.forEach(set -> rules.rule(chain).refresh(set, key(ipv6), CLOSED_MILLIS).end());
+    for (Places places : limits) {
+      rules
+          .rule(chain)
+          .in(places.holders())
+          .limitEach(places.closed(), 1, 1)
+          .jump(places.release());
+    }
   }
 
   private static NamedSet limited(boolean ipv6) {
@@ -210,7 +180,7 @@ final class LimitRules {
         .mappedToChains();
   }
 
-  private static String endpointId(Frontend frontend, IpPort backend) {
+  static String endpointId(Frontend frontend, IpPort backend) {
     return Objects.requireNonNull(frontend.limit().backends().get(backend));
   }
 }

@@ -1,7 +1,6 @@
 package io.weft.hostnet.service;
 
 import io.weft.hostnet.service.ServiceRuleset.Part;
-import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetContents;
@@ -28,8 +27,8 @@ final class ServiceTables {
   private final Map<Key, Part> parts = new HashMap<>();
   private final BitSet ids = new BitSet();
   private List<SetElement> clients = List.of();
-  private Map<InetAddress, Set<NamedSet>> openSets = Map.of();
-  private LimitRules.Tracking tracking = LimitRules.tracking(openSets);
+  private Map<InetAddress, Set<Places>> places = Map.of();
+  private LimitRules.Tracking tracking = LimitRules.tracking(places);
   private List<Map.Entry<TableReconciler, Ruleset>> rulesets = List.of();
 
   ServiceTables(Nftables nftables) {
@@ -40,7 +39,7 @@ final class ServiceTables {
   /**
    * Installs what was last rendered, and returns whether that was a repair.
    *
-   * @param open the first elements of the {@link LimitRules#openSet}s that do not exist yet
+   * @param open the first elements of the sets of {@link Places} that do not exist yet
    */
   boolean apply(List<SetElement> open) {
     open.forEach(contents::add);
@@ -80,9 +79,9 @@ final class ServiceTables {
   }
 
   private void updateTracking(List<ServiceNetwork> networks) {
-    Map<InetAddress, Set<NamedSet>> wanted = LimitRules.openSets(networks);
-    if (!wanted.equals(openSets)) {
-      openSets = wanted;
+    Map<InetAddress, Set<Places>> wanted = LimitRules.places(networks);
+    if (!wanted.equals(places)) {
+      places = wanted;
       tracking.elements().forEach(contents::remove);
       tracking = LimitRules.tracking(wanted);
       tracking.elements().forEach(contents::add);

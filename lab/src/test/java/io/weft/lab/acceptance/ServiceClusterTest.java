@@ -377,7 +377,7 @@ final class ServiceClusterTest {
     try (Socket first = connect(client, web.ip(), 80)) {
       String full = backend(ask(first));
       rig.weft("service update lb-limit --max-connections 1");
-      until("the limit is in force", () -> lab.sh(1, "nft list sets").contains("open-lb-limit"));
+      until("the limit is in force", () -> lab.sh(1, "nft list sets").contains("places-lb-limit"));
       try (Socket second = connect(client, ip6, 80);
           Socket third = connect(host, "127.0.0.1", 9085)) {
         assertThat(List.of(full, backend(ask(second)), backend(ask(third))))

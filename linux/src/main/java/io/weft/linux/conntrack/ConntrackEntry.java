@@ -3,6 +3,7 @@ package io.weft.linux.conntrack;
 import io.weft.linux.ip.IpPort;
 import io.weft.linux.netlink.Attributes;
 import java.net.InetAddress;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +29,15 @@ public record ConntrackEntry(
   public static final int CONFIRMED = 8;
   public static final int DNAT = 32;
 
+  private static final int CTA_ID = 12;
+
   /** The tuple that identifies an entry within a zone. */
   public record Flow(int protocol, IpPort source, IpPort destination) {}
+
+  /** The bytes that a rule loads as {@code ct id}. */
+  public byte[] id() {
+    return Objects.requireNonNull(encoded.octets(CTA_ID));
+  }
 
   public Flow flow() {
     return new Flow(protocol, source, destination);

@@ -68,7 +68,7 @@ final class Expressions {
     }
   }
 
-  private void load(int register, Field field) {
+  void load(int register, Field field) {
     List<Integer> arguments = field.arguments();
     if (field.hasDirection()) {
       add(
@@ -152,26 +152,18 @@ final class Expressions {
   /** Adds or refreshes the packet's key; {@code more} may attach an expression to the element. */
   void update(NamedSet set, Runnable more) {
     load(set.key());
-    updateLoaded(set, more);
-  }
-
-  void remember(NamedSet map) {
-    int value = REG + map.key().stream().mapToInt(Field::registers).sum();
-    load(Objects.requireNonNull(map.value()), value);
-    update(map, () -> rule.attributeBe32(5, value));
-  }
-
-  void expireLoaded(NamedSet set, int timeoutMillis) {
-    updateLoaded(set, () -> rule.attribute(6, be64(timeoutMillis)));
-  }
-
-  private void updateLoaded(NamedSet set, Runnable more) {
     add(
         "dynset",
         () -> {
           rule.attributeString(1, set.name()).attributeBe32(3, DYNSET_UPDATE).attributeBe32(4, REG);
           more.run();
         });
+  }
+
+  void remember(NamedSet map) {
+    int value = REG + map.key().stream().mapToInt(Field::registers).sum();
+    load(Objects.requireNonNull(map.value()), value);
+    update(map, () -> rule.attributeBe32(5, value));
   }
 
   void limit(int perSecond, int burst) {

@@ -59,8 +59,11 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   public static final Field CONNTRACK_ZONE =
       new Field("ct", List.of(17), 2, TYPE_INTEGER, Short.SIZE);
   public static final Field CONNECTION_MARK = word("ct", 3);
-  public static final Field ORIGINAL_SOURCE_PORT = tuple(11, ORIGINAL, 2, TYPE_PORT);
+  public static final Field CONNECTION_ID = word("ct", 23);
   public static final Field ORIGINAL_DESTINATION_PORT = tuple(12, ORIGINAL, 2, TYPE_PORT);
+
+  /** A random number other than 0. */
+  public static final Field RANDOM = word("numgen", Integer.MAX_VALUE, 1, 1);
 
   /**
    * A counter that advances with each packet and cycles from {@code first} to {@code first + count

@@ -26,7 +26,7 @@ public final class RuleWriter {
   static final byte LABEL = 0x77;
 
   private static final int REG = Expressions.REG;
-  private static final int META_MARK = 3;
+  static final int META_MARK = 3;
   private static final int META_IIF = 4;
   private static final int META_OIF = 5;
   private static final int META_IIFNAME = 6;
@@ -40,6 +40,7 @@ public final class RuleWriter {
   private static final int FIB_RESULT_ADDRTYPE = 3;
   private static final int FIB_SADDR = 1;
   private static final int FIB_DADDR = 2;
+  private static final int SOCKET_TRANSPARENT = 0;
   private static final int RTN_LOCAL = 2;
   private static final int CT_STATUS = 2;
   private static final int IPS_DST_NAT = 0x20;
@@ -59,7 +60,7 @@ public final class RuleWriter {
   private static final int TYPE_INTEGER = 4;
 
   private static final int CMP_EQ = 0;
-  private static final int CMP_NEQ = 1;
+  static final int CMP_NEQ = 1;
   private static final int CMP_LT = 2;
   private static final int CMP_LTE = 3;
   private static final int CMP_GTE = 5;
@@ -163,26 +164,6 @@ public final class RuleWriter {
   public RuleWriter update(NamedSet set) {
     sink.declare(set);
     expressions.update(set, () -> {});
-    return this;
-  }
-
-  /**
-   * Like {@link #update(NamedSet)}, with its own timeout and any fields that have the size of the
-   * set's key.
-   */
-  public RuleWriter update(NamedSet set, List<Field> key, int timeoutMillis) {
-    sink.declare(set);
-    expressions.load(key);
-    expressions.expireLoaded(set, timeoutMillis);
-    return this;
-  }
-
-  /** Like {@link #update(NamedSet, List, int)}, but matches only a key that is in the set. */
-  public RuleWriter refresh(NamedSet set, List<Field> key, int timeoutMillis) {
-    sink.declare(set);
-    expressions.load(key);
-    expressions.lookupLoaded(set, false);
-    expressions.expireLoaded(set, timeoutMillis);
     return this;
   }
 
@@ -403,6 +384,12 @@ public final class RuleWriter {
         .compare(CMP_EQ, hostOrder(RTN_LOCAL));
   }
 
+  /** Matches packets that a local socket would receive. For the prerouting hook. */
+  public RuleWriter toSocket() {
+    // Any socket has a "transparent" flag of 0 or 1, and without a socket the rule ends.
+    return numbers("socket", SOCKET_TRANSPARENT, REG).compare(CMP_LTE, octet(1));
+  }
+
   /** Matches packets whose destination is routed through a device with this name prefix. */
   public RuleWriter routedByName(String prefix) {
     return numbers("fib", REG, FIB_RESULT_OIFNAME, FIB_DADDR).compare(CMP_EQ, ascii(prefix));
@@ -557,6 +544,11 @@ public final class RuleWriter {
   /** Continues with a statement of load balancing. */
   public NatWriter nat() {
     return new NatWriter(this, sink, rule, expressions);
+  }
+
+  /** Continues with statements that pass a value between sets. */
+  public SetWriter sets() {
+    return new SetWriter(this, sink, rule, expressions);
   }
 
   /** Ends the rule without a verdict. */

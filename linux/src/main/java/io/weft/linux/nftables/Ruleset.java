@@ -67,6 +67,7 @@ public final class Ruleset extends RuleSink {
   final Map<String, Chain> chains = new LinkedHashMap<>();
   final Map<String, NamedSet> sets = new LinkedHashMap<>();
   final Set<String> counters = new LinkedHashSet<>();
+  final Set<String> preserved = new LinkedHashSet<>();
   private final Table table;
 
   public Ruleset(Table table) {
@@ -110,6 +111,15 @@ public final class Ruleset extends RuleSink {
     chains.putAll(part.chains);
     sets.putAll(part.sets);
     counters.addAll(part.counters);
+    preserved.addAll(part.preserved);
+  }
+
+  /**
+   * Lets a chain keep its rules, and so their counters, when the next agent adopts the table. Other
+   * rules need another chain name, and may refer only to dynamic sets and preserved chains.
+   */
+  public void preserve(String chain) {
+    preserved.add(chain);
   }
 
   /** Adds a counter, and returns its name. */

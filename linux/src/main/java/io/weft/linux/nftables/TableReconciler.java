@@ -199,16 +199,29 @@ public final class TableReconciler {
   /**
    * Rewrites an existing table in place. Keeps base chains, since a packet could pass a new one
    * before the commit and the old one after it. Counters stay too, and so do the sets that rules
-   * fill, unless they may have been tampered with.
+   * fill and the preserved chains, unless they may have been tampered with.
    */
   private void adopt(TableListing found, Ruleset desired, SetContents contents) {
     List<Consumer<TableEditor>> steps = new ArrayList<>();
-    steps.add(TableEditor::flush);
     Ruleset kept = new Ruleset(table);
+    Map<String, TableListing.Chain> expected = desired.listing().chains();
+    List<String> preserved =
+        desired.preserved.stream().filter(found.chains()::containsKey).toList();
+    boolean intact =
+        !damaged
+            && preserved.stream()
+                .allMatch(name -> Objects.equals(expected.get(name), found.chains().get(name)));
+    if (intact && !preserved.isEmpty()) {
+      preserved.forEach(name -> kept.chains.put(name, desired.chains.get(name)));
+      missing(found.chains().keySet(), kept.chains.keySet())
+          .forEach(name -> steps.add(change -> change.flush(name)));
+    } else {
+      steps.add(TableEditor::flush);
+    }
     kept.counters.addAll(found.counters());
     for (String name : found.sets()) {
       NamedSet set = desired.sets.get(name);
-      if (set != null && set.timeoutMillis() > 0 && !damaged) {
+      if (set != null && set.timeoutMillis() > 0 && intact) {
         kept.declare(set);
         steps.add(change -> change.declare(set));
       } else {

@@ -32,6 +32,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +53,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -123,14 +126,39 @@ class ConnectionLimitTest {
       if (!held.containsKey(socket)) {
         socket.close();
       }
-      assertThat(openWhenFree(i)).isEqualTo(backend);
+      assertThat(open(i)).isEqualTo(backend);
       assertThat(open(i)).isEqualTo(REFUSED);
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 0, 1", "2, 0, 1", "40, 39, 1", "10, 0, 4"})
+  void aLimitDoesNotLimitTheRate(int limit, int idle, int clients) throws Exception {
+    pods.keySet().retainAll(Set.of("c"));
+    serve(limit);
+    for (int i = 0; i < idle; i++) {
+      assertThat(open(i)).isEqualTo("c");
+    }
+    Callable<Void> churn =
+        () -> {
+          for (int i = 0; i < 300; i++) {
+            ServiceRig.connect(client.netns(), ADDRESSES.get(i % 2), 80).close();
+          }
+          return null;
+        };
+    inParallel(Collections.nCopies(clients, churn));
+    host.restart();
+    serve(limit);
+    churn.call();
+    for (int i = idle; i < limit; i++) {
+      assertThat(openWhenFree(i)).isEqualTo("c");
+    }
+    assertThat(burst(4)).isEqualTo(Map.of(REFUSED, 4));
+  }
+
   @Test
   void shortConnectionsLeakNoPlace() throws Exception {
-    serve(20);
+    serve(1);
     Callable<Void> churn =
         () -> {
           for (int i = 0; i < 250; i++) {
@@ -139,9 +167,9 @@ class ConnectionLimitTest {
           }
           return null;
         };
-    inParallel(List.of(churn, churn, churn, churn));
+    inParallel(Collections.nCopies(6, churn));
     until("the sets are empty", () -> counted().isEmpty());
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < 3; i++) {
       openWhenFree(i);
     }
     assertThat(burst(6)).isEqualTo(Map.of(REFUSED, 6));
@@ -190,7 +218,7 @@ class ConnectionLimitTest {
   void aNewLimitCountsOpenConnectionsAndLeavesNothingBehind() throws Exception {
     serve(0);
     String unlimited = rules();
-    assertThat(unlimited).doesNotContain("limit", "open-", "picks-");
+    assertThat(unlimited).doesNotContain("limit", "places-", "queue-", "picks-");
     assertThat(burst(12)).isEqualTo(Map.of("a", 4, "b", 4, "c", 4));
 
     serve(5);
@@ -298,7 +326,9 @@ class ConnectionLimitTest {
   }
 
   private Set<SetElement> counted() {
-    return host.kernel.nftables().elements(TABLE, set -> set.startsWith("open-"));
+    return host.kernel.nftables().elements(TABLE, set -> set.startsWith("holders-")).stream()
+        .map(SetElement::mappedTo)
+        .collect(Collectors.toSet());
   }
 
   /** The table's structure and the elements of its maps. */
