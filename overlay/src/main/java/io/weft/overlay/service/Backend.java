@@ -33,6 +33,11 @@ public record Backend(
     return spec.split() != null && !endpoint.labels().containsKey(spec.split().label());
   }
 
+  /** Whether the split gives this backend's value the share 0, so that it gets no connections. */
+  public boolean isWithdrawn(ServiceSpec spec) {
+    return spec.split() != null && spec.split().shares().getOrDefault(group(spec), 1) == 0;
+  }
+
   /** A backend's weight: the operator's setting, or else the endpoint's label, or else 1. */
   public static int weightOf(EndpointRecord endpoint, BackendSetting setting) {
     String label = endpoint.labels().get(ServiceSpec.WEIGHT_LABEL);

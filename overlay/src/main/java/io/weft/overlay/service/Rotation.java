@@ -67,12 +67,14 @@ public final class Rotation {
   }
 
   /**
-   * The groups that get new connections. Backends without a share are used only if no group is as
-   * healthy, so neither a dead group nor a mistyped label stops the service (INV-SVC-1).
+   * The groups that get new connections. Values that the split does not list are used only if no
+   * group is as healthy, so a mistyped value does not stop the service. A share of 0 is never used
+   * (INV-SVC-1).
    */
   public static List<Group> groups(ServiceSpec spec, List<Backend> backends) {
     for (BackendState state : PREFERENCE) {
-      List<Backend> usable = usable(backends, state);
+      List<Backend> usable =
+          usable(backends, state).stream().filter(b -> !b.isWithdrawn(spec)).toList();
       if (!usable.isEmpty()) {
         List<Group> groups = withShares(spec, usable);
         return groups.isEmpty()

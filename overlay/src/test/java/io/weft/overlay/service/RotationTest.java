@@ -71,7 +71,7 @@ final class RotationTest {
     "HEALTHY, UNHEALTHY, HEALTHY, a",
     "UNREACHABLE, HEALTHY, HEALTHY, b",
     "HEALTHY, EJECTED, HEALTHY, a",
-    "DRAINED, UNREACHABLE, HEALTHY, unlisted off",
+    "DRAINED, UNREACHABLE, HEALTHY, unlisted",
     "EJECTED, EJECTED, EJECTED, a b",
     "UNHEALTHY, STARTING, UNHEALTHY, ''"
   })
@@ -86,6 +86,23 @@ final class RotationTest {
     List<Backend> active = Rotation.active(spec("v=a:9,b:1,off:0"), all);
     assertThat(String.join(" ", active.stream().map(used -> used.endpoint().name()).toList()))
         .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UNHEALTHY, 0",
+    "STARTING, 0",
+    "DRAINED, 0",
+    "EJECTED, 1",
+    "UNREACHABLE, 1",
+    "HEALTHY, 1"
+  })
+  void aShareOfZeroGetsNothingHoweverNearAndHealthy(BackendState state, int used) {
+    Backend stable = backend("stable", state, 1, false);
+    List<Backend> all = List.of(stable, backend("canary", BackendState.HEALTHY, 1, true));
+    assertThat(Rotation.active(spec("v=stable:100,canary:0"), all))
+        .isEqualTo(List.of(stable).subList(0, used));
+    assertThat(plan("v=stable:100,canary:0", all).groups()).hasSize(used);
   }
 
   @ParameterizedTest

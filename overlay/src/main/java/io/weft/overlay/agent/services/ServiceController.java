@@ -355,18 +355,18 @@ public final class ServiceController implements Controller {
     ServiceSpec spec = service.balancing();
     List<Backend> all = spec.split() == null ? List.of() : backends(service.name());
     List<Backend> idle = Rotation.withoutShare(spec, all);
+    List<Backend> active = Rotation.active(spec, all);
     boolean standingIn =
-        Rotation.active(spec, all).stream()
-            .anyMatch(b -> b.isUnlabelled(spec) && b.state() == BackendState.HEALTHY);
+        active.stream().anyMatch(b -> b.isUnlabelled(spec) && b.state() == BackendState.HEALTHY);
     boolean unlisted = standingIn || idle.stream().anyMatch(b -> b.group(spec).isEmpty());
-    if (!unlisted && (idle.isEmpty() || !idle.contains(Rotation.active(spec, all).getFirst()))) {
+    if (!unlisted && (idle.isEmpty() || !active.isEmpty())) {
       return Stream.empty();
     }
     String cause =
         unlisted
             ? "has backends that its split does not list"
                 + (standingIn ? "; those without its label take the shares of empty groups" : "")
-            : "uses backends with share 0, because no others are healthy";
+            : "refuses connections, because only backends with share 0 are healthy";
     return Stream.of(
         Problem.warn(
             "service-split",

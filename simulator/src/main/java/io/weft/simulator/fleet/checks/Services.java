@@ -170,7 +170,24 @@ public final class Services {
     List<Container> backends =
         view.containers().stream()
             .filter(c -> c.vni == client.vni && c.has(work.select()) && !isDrained(c))
+            .filter(c -> oracle == null || !oracle.withdraws(c))
             .toList();
+    if (oracle != null && oracle.split().shares().containsValue(0)) {
+      slots(client, service).stream()
+          .flatMap(List::stream)
+          .distinct()
+          .flatMap(slot -> backendAt(client, slot, work).stream())
+          .filter(oracle::withdraws)
+          .map(
+              c ->
+                  new Lapse(
+                      "INV-SVC-1",
+                      view.host(),
+                      List.of(work, oracle, c),
+                      "service %s sends connections to %s, whose share is 0"
+                          .formatted(work.name(), c)))
+          .forEach(lapses);
+    }
     List<Container> healthy =
         backends.stream().filter(c -> !failedWithin(c, detectionMillis)).toList();
     if (healthy.isEmpty()) {

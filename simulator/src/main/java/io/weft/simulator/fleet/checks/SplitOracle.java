@@ -23,6 +23,10 @@ record SplitOracle(TrafficSplit split) {
     return split.shares().getOrDefault(value, 0);
   }
 
+  boolean withdraws(Container backend) {
+    return split.shares().getOrDefault(value(backend), 1) == 0;
+  }
+
   /**
    * Describes a label value that gets the wrong fraction of connections.
    *
@@ -42,7 +46,7 @@ record SplitOracle(TrafficSplit split) {
     due.keySet().retainAll(actual.keySet());
     double total = due.values().stream().mapToInt(Integer::intValue).sum();
     if (total == 0) {
-      return Optional.empty(); // any working backend may stand in
+      return Optional.empty(); // any working backend that the split does not list may stand in
     }
     return actual.entrySet().stream()
         .filter(e -> Math.abs(e.getValue() - due.getOrDefault(e.getKey(), 0) / total) > ROUNDING)

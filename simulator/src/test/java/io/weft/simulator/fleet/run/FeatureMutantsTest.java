@@ -115,6 +115,15 @@ final class FeatureMutantsTest {
   }
 
   @Test
+  void aShareOfZeroThatStandsInIsCaught() throws Exception {
+    Mutant mutant =
+        Mutant.of(
+            "no backend is withdrawn",
+            new Mutant.DoesNothing(OVERLAY + "service.Backend", "isWithdrawn"));
+    theInvariantAloneCatchesIt(mutant, "INV-SVC-1", "canary-split");
+  }
+
+  @Test
   void aCanaryThatGetsTheShareOfUnlabelledReplicasIsCaught() throws Exception {
     Mutant mutant =
         Mutant.of(
