@@ -235,7 +235,7 @@ final class CniTest {
   void anUnusedNetworkBecomesInternalAndBack() throws Exception {
     SharedHosts.createNetwork(two, "switched", "10.171.0.0/16", null);
     ObjectNode config = config().put("name", "switched");
-    String apply = "echo 'networks: [{name: switched, kind: overlay}]' | weft apply -f -";
+    String apply = "echo 'networks: [{name: switched, subnet: 10.171.0.0/16}]' | weft apply -f -";
     add(two, "open", config);
     DockerChecks.assertRefused(two, "weft network update switched --internal", "has 1 endpoints");
     succeeded(call(two, "DEL", "open", config));

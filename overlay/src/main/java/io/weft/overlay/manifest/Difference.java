@@ -1,15 +1,20 @@
 package io.weft.overlay.manifest;
 
+import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.registry.AddressRanges;
+import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.NetworkSettings;
+import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.batch.Batch;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
+import io.weft.overlay.registry.networks.SubnetPool;
 import io.weft.overlay.registry.services.ServiceCommands.CreateService;
+import io.weft.overlay.registry.state.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -131,41 +136,41 @@ public record Difference(
   }
 
   /**
-   * The resource after an update from the manifest. A value that the cluster chose, such as an
-   * address, stays if the manifest omits it.
+   * The resource after an update from the manifest. An omitted setting has its default. Where the
+   * default is the cluster's choice, as for an address, any value that it could have chosen stays.
    */
   private static Resource updated(Resource before, Resource wanted) {
     ResourceId id = wanted.id();
-    if (before instanceof Resource.OfNetwork(CreateNetwork old, NetworkSettings current)
+    if (before instanceof Resource.OfNetwork(CreateNetwork old, _)
         && wanted instanceof Resource.OfNetwork(CreateNetwork next, NetworkSettings stated)) {
-      fixed(id, "subnet", old.subnet(), next.subnet() == null ? old.subnet() : next.subnet());
+      IpPrefix subnet = Objects.requireNonNull(old.subnet());
+      if (next.subnet() != null || SubnetPool.RANGES.stream().noneMatch(r -> r.contains(subnet))) {
+        fixed(id, "subnet", subnet, next.subnet());
+      }
       fixed(id, "subnet6", old.subnet6(), next.subnet6());
-      fixed(id, "vni", old.vni(), next.vni() == 0 ? old.vni() : next.vni());
-      fixed(id, "mtu", old.mtu(), next.mtu() == 0 ? old.mtu() : next.mtu());
+      fixed(id, "vni", old.vni(), next.vni(), RegistryLimits.isAutomaticVni(old.vni()));
+      fixed(id, "mtu", old.mtu(), next.mtu(), old.mtu() == RegistryLimits.DEFAULT_MTU);
       fixed(
           id,
           "host-block",
           old.hostBlockLength(),
-          next.hostBlockLength() == 0 ? old.hostBlockLength() : next.hostBlockLength());
+          next.hostBlockLength(),
+          old.hasDefaultHostBlock());
       fixed(id, "reserve", old.reserved(), next.reserved());
-      AddressRanges ranges =
-          next.ranges().normalized(Objects.requireNonNull(old.subnet()), old.subnet6());
+      AddressRanges ranges = next.ranges().normalized(subnet, old.subnet6());
       fixed(id, "ip-range", old.ranges().range(), ranges.range());
       fixed(id, "ip-range6", old.ranges().range6(), ranges.range6());
       fixed(id, "aux-addresses", old.ranges().auxiliaryTexts(false), ranges.auxiliaryTexts(false));
       fixed(id, "aux-addresses6", old.ranges().auxiliaryTexts(true), ranges.auxiliaryTexts(true));
       if (old.kind() == NetworkKind.POOL || next.kind() == NetworkKind.POOL) {
         fixed(id, "kind", old.kind().text(), next.kind().text());
-      } else if (old.kind() != next.kind() && !stated.states(NetworkSetting.KIND)) {
-        throw new ManifestException(
-            id, "it is internal; add 'kind: internal', or 'kind: overlay' to give it a route out");
       }
-      fixed(
-          id,
-          "compose-key",
-          old.composeKey(),
-          next.composeKey().isEmpty() ? old.composeKey() : next.composeKey());
-      return new Resource.OfNetwork(old, stated.orElse(current).withoutDefaults());
+      fixed(id, "compose-key", old.composeKey(), next.composeKey());
+      NetworkSettings defaults =
+          NetworkSettings.of(
+              NetworkSetting.DOCKER_INTERFACES,
+              DockerInterfaces.defaultFor(next.kind(), FeatureLevel.OLDEST));
+      return new Resource.OfNetwork(old, stated.orElse(defaults).withoutDefaults());
     }
     if (before instanceof Resource.OfService(CreateService old)
         && wanted instanceof Resource.OfService(CreateService next)) {
@@ -182,18 +187,25 @@ public record Difference(
     return wanted;
   }
 
+  /** For a number that is 0 if the manifest omits it. */
+  private static void fixed(ResourceId id, String key, int old, int next, boolean isDefault) {
+    if (next != 0 || !isDefault) {
+      fixed(id, key, old, next == 0 ? null : next);
+    }
+  }
+
   private static void fixed(
       ResourceId id, String key, @Nullable Object old, @Nullable Object next) {
     if (!Objects.equals(old, next)) {
       throw new ManifestException(
           id,
-          "%s cannot change from %s to %s; keep it, or first run 'weft %s rm %s'"
+          "%s cannot change from %s to %s; state the present value, or first run 'weft %s rm %s'"
               .formatted(
-                  key,
-                  Objects.toString(old, "none"),
-                  Objects.toString(next, "none"),
-                  id.kind().text(),
-                  id.name()));
+                  key, text(old, "none"), text(next, "its default"), id.kind().text(), id.name()));
     }
+  }
+
+  private static String text(@Nullable Object value, String omitted) {
+    return value == null || value.equals("") ? omitted : value.toString();
   }
 }

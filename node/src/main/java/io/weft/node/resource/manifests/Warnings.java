@@ -4,9 +4,7 @@ import io.weft.overlay.format.Manifest;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.manifest.Difference;
 import io.weft.overlay.manifest.Inventory;
-import io.weft.overlay.manifest.KeptSetting;
 import io.weft.overlay.registry.DeclaredRoute;
-import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.ResourceId;
@@ -67,7 +65,8 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
         labelServices(network.network())
             .forEach(
                 id ->
-                    warnings.add(id + " comes from labels, so 'label-services: false' removes it"));
+                    warnings.add(
+                        id + " comes from labels, so turning label-services off removes it"));
       } else if (difference.after() == null
           && difference.before() instanceof Resource.OfPolicy(Policy old)
           && !old.audit()
@@ -78,33 +77,9 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
                 + " lifts its enforcement; an audited policy denies nothing");
       }
     }
-    warnKept(warnings);
     warnUnpruned(owner, warnings);
     warnUnmanaged(unmanaged, warnings);
     return warnings;
-  }
-
-  private void warnKept(List<String> warnings) {
-    Map<String, Network> networks =
-        cluster.networks().stream().collect(Collectors.toMap(Network::name, network -> network));
-    for (Resource resource : manifest.resources()) {
-      Network current = networks.get(resource.network());
-      if (resource instanceof Resource.OfNetwork wanted && current != null) {
-        for (KeptSetting kept : KeptSetting.of(Resource.OfNetwork.of(current), wanted)) {
-          warnings.add(
-              "%s%s keeps '%s: %s', which the file omits; add that line, or %s"
-                  .formatted(
-                      manifest.prefix(wanted.id()),
-                      wanted.id(),
-                      kept.key(),
-                      kept.value(),
-                      kept.reset() == null
-                          ? "reset it with 'weft network rm %s' and apply again"
-                              .formatted(current.name())
-                          : "reset it with '%s: %s'".formatted(kept.key(), kept.reset())));
-        }
-      }
-    }
   }
 
   private void warnUnpruned(String owner, List<String> warnings) {

@@ -15,8 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,12 +25,10 @@ final class ManifestPropertyTest {
   /** The least number of manifests; more follow until every key has been edited. */
   private static final int SEEDS = Integer.getInteger("weft.manifestSeeds", 8);
 
-  private static final Pattern RESET = Pattern.compile("reset it with '([a-z-]+): (\\w+)'");
-
   private final Set<String> edited = new HashSet<>();
 
   @Test
-  void everyEditTakesEffectOrIsNamed() throws Exception {
+  void everyEditTakesEffectOrIsRefused() throws Exception {
     List<String> keys = new ManifestGenerator(0).keys();
     for (long seed = 0; seed < SEEDS || (seed < 200 && !edited.containsAll(keys)); seed++) {
       ManifestGenerator generator = new ManifestGenerator(seed);
@@ -60,7 +56,7 @@ final class ManifestPropertyTest {
     String exported = cluster.export();
     for (String same : List.of(text, exported)) {
       assertThat(cluster.apply(same)).as(same).isEmpty();
-      assertThat(cluster.warnings("default", same)).as(same).doesNotContain("keeps", "--prune");
+      assertThat(cluster.warnings("default", same)).as(same).doesNotContain("--prune");
     }
     assertThat(build(exported).orElseThrow().export()).as(text).isEqualTo(exported);
   }
@@ -80,9 +76,7 @@ final class ManifestPropertyTest {
     if (!key.equals("egressOnly") && !key.equals("ip")) {
       assertThat(fresh.export()).as("ignored: " + story).isNotEqualTo(cluster.export());
     }
-    String output;
     try {
-      output = cluster.warnings("default", text);
       cluster.apply(text);
     } catch (ManifestException refused) {
       if (!generator.isRequired(item.definition(), key)) {
@@ -90,16 +84,7 @@ final class ManifestPropertyTest {
       }
       return;
     }
-    for (String differing : differingKeys(cluster, fresh, manifest)) {
-      assertThat(output).as(story).contains("keeps '" + differing + ": ");
-    }
-    Matcher reset = RESET.matcher(output);
-    if (reset.find()) {
-      item.values().put(reset.group(1), reset.group(2));
-      cluster.apply(manifest.toString());
-      item.values().remove(reset.group(1));
-      assertThat(differingKeys(cluster, fresh, manifest)).as("the remedy: " + story).isEmpty();
-    }
+    assertThat(differingKeys(cluster, fresh, manifest)).as(story).isEmpty();
   }
 
   private static void checkDeletedResources(String original, Item manifest) throws Exception {

@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From text to the registry's state machine and back. */
 final class ManifestTest extends ManifestRig {
@@ -87,42 +89,68 @@ final class ManifestTest extends ManifestRig {
   }
 
   @Test
-  void onlyAStatedKeySwitchesANetwork() throws Exception {
+  void aNetworkSwitchesItsInterfacesAndKind() throws Exception {
     apply(BLUE);
     assertThat(export()).contains("docker-interfaces: hidden");
-    String two = "networks: [{name: blue, docker-interfaces: one}]";
-    assertThat(warnings("default", two)).contains("when it next starts");
-    apply(two);
-    assertThat(apply(BLUE)).isEmpty();
-
-    apply("networks: [{name: blue, kind: internal}]");
+    String one = BLUE.replace("}", ", docker-interfaces: one}");
+    assertThat(warnings("default", one)).contains("when it next starts");
+    apply(one);
+    apply(one.replace("}", ", kind: internal}"));
     assertThat(export()).contains("kind: internal", "docker-interfaces: one");
-    assertThatThrownBy(() -> apply(BLUE)).hasMessageContaining("add 'kind: internal'");
-    apply("networks: [{name: blue, kind: overlay}]");
-    assertThat(export()).doesNotContain("internal");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "label-services: true",
+        "docker-interfaces: one",
+        "kind: internal",
+        "ingress-bandwidth: 1M",
+        "egress-bandwidth: 1M"
+      })
+  void aDeletedSettingReturnsToItsDefault(String line) throws Exception {
+    prune = false;
+    apply(BLUE);
+    String plain = export();
+    apply(BLUE.replace("}", ", " + line + "}"));
+    assertThat(export()).isNotEqualTo(plain);
+    assertThat(apply(BLUE)).hasSize(1);
+    assertThat(export()).isEqualTo(plain);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "subnet: 172.20.0.0/16",
+        "vni: 7",
+        "mtu: 1300",
+        "host-block: 26",
+        "compose-key: shop"
+      })
+  void aDeletedSettingThatCannotChangeIsRefused(String line) throws Exception {
+    apply("networks: [{name: blue, " + line + "}]");
+    assertThatThrownBy(() -> apply("networks: [{name: blue}]"))
+        .hasMessageContaining(line.replace(":", " cannot change from") + " to its default");
   }
 
   @Test
-  void anOmittedSettingStaysAndTheWarningSaysHowToResetIt() throws Exception {
-    apply(BLUE.replace("}", ", egress-bandwidth: 10M, mtu: 1300}") + services(8000));
+  void whatTheClusterChoseStaysAndSoDoesAResourceWithoutPrune() throws Exception {
+    String blue = "networks: [{name: blue}]\n";
+    apply(blue + services(8000));
+    assertThat(apply(blue + services(8000))).isEmpty();
     prune = false;
-    assertThat(apply(BLUE)).isEmpty();
-    assertThat(warnings("default", BLUE))
+    assertThat(apply(blue)).isEmpty();
+    assertThat(warnings("default", blue))
         .contains(
-            "f:1: network blue keeps 'egress-bandwidth: 10mbit', which the file omits; add that line, or reset it with 'egress-bandwidth: unlimited'",
-            "keeps 'mtu: 1300'",
             "no file declares service s0, which stays in force from an earlier apply; --prune removes it");
-    prune = true;
-    String whole = BLUE.replace("}", ", egress-bandwidth: unlimited, mtu: 1300}");
-    assertThat(warnings("default", whole)).isEqualTo("[]");
   }
 
   @Test
   void eachBandwidthDefaultChangesOnItsOwn() throws Exception {
     apply("networks: [{name: blue, ingress-bandwidth: 10M}]");
-    apply("networks: [{name: blue, egress-bandwidth: 1Gbit}]");
+    apply("networks: [{name: blue, ingress-bandwidth: 10M, egress-bandwidth: 1Gbit}]");
     assertThat(export()).contains("ingress-bandwidth: \"10mbit", "egress-bandwidth: \"1gbit");
-    apply("networks: [{name: blue, ingress-bandwidth: 0}]");
+    apply("networks: [{name: blue, ingress-bandwidth: 0, egress-bandwidth: 1Gbit}]");
     assertThat(export()).contains("egress-bandwidth").doesNotContain("ingress-bandwidth");
     assertThatThrownBy(() -> apply("networks: [{name: p, kind: pool, egress-bandwidth: 1M}]"))
         .hasMessageContaining("no interfaces to limit");
@@ -135,7 +163,7 @@ final class ManifestTest extends ManifestRig {
     for (String use :
         List.of(services(8000), "routes: [{network: blue, subnet: 192.168.1.0/24, host: h}]")) {
       apply(BLUE + use);
-      assertThatThrownBy(() -> apply("networks: [{name: blue, kind: internal}]\n" + use))
+      assertThatThrownBy(() -> apply(BLUE.replace("}", ", kind: internal}") + use))
           .hasMessageContaining("has routes or published services");
     }
   }
@@ -218,7 +246,7 @@ final class ManifestTest extends ManifestRig {
 
   @Test
   void aBatchThatLosesARaceChangesNothing() throws Exception {
-    apply("networks: [{name: automatic, subnet: 10.9.0.0/16, label-services: true}]");
+    apply("networks: [{name: automatic, subnet: 10.39.0.0/16, label-services: true}]");
     RegistryCommand batch = plan("default", EVERYTHING).getFirst();
     submit(
         new NetworkCommands.CreateNetwork("lan", IpPrefix.parse("192.168.1.0/24"), null, 0, 0, 0));
@@ -340,10 +368,10 @@ final class ManifestTest extends ManifestRig {
                     "blue",
                     null,
                     ServiceOptions.unpublished(registry.services().getFirst().balancing())))));
-    assertThat(apply(BLUE + policy + services(8000))).isEmpty();
-    assertThat(warnings("default", "networks: [{name: blue, label-services: false}]"))
-        .contains("service web comes from labels");
-    assertThat(warnings("other", BLUE)).contains("network blue belongs to --owner default");
+    assertThat(warnings("default", BLUE)).contains("service web comes from labels");
+    assertThatThrownBy(() -> plan("other", BLUE)).hasMessageContaining("--owner default");
+    assertThat(warnings("other", BLUE.replace("}", ", label-services: true}")))
+        .contains("network blue belongs to --owner default");
     assertThat(warnings("default", BLUE + policy.replace("name: p", "name: q, audit: true")))
         .contains("lifts its enforcement");
   }

@@ -22,8 +22,7 @@ public sealed interface Resource {
   /**
    * A network.
    *
-   * @param stated the settings that can change; apply keeps an omitted one, which a command or
-   *     Compose may have set
+   * @param stated the settings that can change; an omitted one has its default
    */
   record OfNetwork(CreateNetwork settings, NetworkSettings stated) implements Resource {
     public OfNetwork {
