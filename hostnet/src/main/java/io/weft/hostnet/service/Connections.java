@@ -60,10 +60,10 @@ final class Connections {
   }
 
   /**
-   * Schedules a check of the UDP flows, since those that began while the tables were damaged were
-   * not translated.
+   * Schedules a check of the UDP flows, since those that began while the tables were damaged, or
+   * while a program had the port, were not translated.
    */
-  void tablesRepaired() {
+  void recheckUdp() {
     udpChecked = false;
   }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +25,29 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceManager implements Manager {
   private final Kernel host;
   private final BooleanSupplier brNetfilter;
+  private final Supplier<List<Listener>> listeners;
   private final ServiceBridges bridges;
   private final ServiceTables tables;
   private final Connections connections;
   private final LimitCounts counts;
   private @Nullable List<ServiceNetwork> rendered;
   private List<DesiredGateway> routers = List.of();
+  private List<Listener> rivals = List.of();
   private Map<Integer, Integer> zones = Map.of();
   private Map<String, LinkState> links = Map.of();
 
   /** Whether reconciliation can be skipped, because nothing is planned or needs cleanup. */
   private boolean idle;
 
-  /** Creates the manager. {@code brNetfilter} tries to load the br_netfilter module. */
+  /** Creates a manager for a host without programs. */
   public ServiceManager(Kernel host, BooleanSupplier brNetfilter) {
+    this(host, brNetfilter, List::of);
+  }
+
+  /** Creates the manager. {@code brNetfilter} tries to load the br_netfilter module. */
+  public ServiceManager(
+      Kernel host, BooleanSupplier brNetfilter, Supplier<List<Listener>> listeners) {
+    this.listeners = listeners;
     this.host = host;
     this.brNetfilter = brNetfilter;
     bridges = new ServiceBridges(host);
@@ -81,11 +91,15 @@ public final class ServiceManager implements Manager {
             .toList();
     boolean changed =
         !routing.equals(routers) || !networks.equals(rendered) || !planned.equals(zones);
+    if ((changed || depth != ReconcileDepth.CHANGES) && findRivals(networks)) {
+      changed = true;
+      connections.recheckUdp();
+    }
     List<SetElement> open = List.of();
     if (changed) {
       zones = planned;
       routers = routing;
-      tables.render(networks, routers, zones, TrafficReader.Needs.of(networks).any());
+      tables.render(networks, routers, zones, rivals, TrafficReader.Needs.of(networks).any());
       open = counts.plan(networks, zones);
       rendered = networks;
     }
@@ -99,7 +113,7 @@ public final class ServiceManager implements Manager {
     }
     boolean repaired = tables.apply(open);
     if (repaired) {
-      connections.tablesRepaired();
+      connections.recheckUdp();
     }
     if (dirty || repaired) {
       onBridges(networks, bridges::announce);
@@ -113,6 +127,22 @@ public final class ServiceManager implements Manager {
             repaired ? List.of("the table weft-services was modified or deleted") : List.of())
         .and(connections.failures())
         .and(counts.advance());
+  }
+
+  /** Finds the programs that listen on published ports, and returns whether they have changed. */
+  private boolean findRivals(List<ServiceNetwork> networks) {
+    List<Listener> published =
+        Connections.frontends(networks)
+            .flatMap(f -> f.hostPorts().map(port -> new Listener(f.protocol(), port)))
+            .toList();
+    List<Listener> before = rivals;
+    rivals =
+        published.isEmpty()
+            ? List.of()
+            : listeners.get().stream()
+                .filter(l -> published.stream().anyMatch(l::overlaps))
+                .toList();
+    return !rivals.equals(before);
   }
 
   private void requireBrNetfilter(List<ServiceNetwork> networks) {

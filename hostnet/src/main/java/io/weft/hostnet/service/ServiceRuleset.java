@@ -35,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,7 +46,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * chain prerouting { iifname . daddr &#64;addresses jump virtual }
- * chain prerouting-published { local daddr: vmap &#64;published }
+ * chain prerouting-published { local daddr without a socket: vmap &#64;published }
  * chain virtual    { daddr . protocol . dport vmap &#64;frontends; dnat to the sender }
  * chain svc-F      { dnat to numgen inc mod N offset B map &#64;slots }
  * </pre>
@@ -101,13 +102,23 @@ final class ServiceRuleset {
   }
 
   /** The base chains, to which the frontends' parts are added. */
-  static Ruleset inet(List<ServiceNetwork> networks, Map<Integer, Integer> zones, boolean observe) {
+  static Ruleset inet(
+      List<ServiceNetwork> networks,
+      Map<Integer, Integer> zones,
+      List<Listener> rivals,
+      boolean observe) {
     Ruleset rules = new Ruleset(INET);
     // The map outlives the last split, because a chain can go only after its elements have.
     rules.declare(GROUPS);
     zoneReplies(rules, networks, zones);
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
+    if (Connections.frontends(networks).flatMap(Frontend::hostPorts).findAny().isPresent()) {
+      rules.rule("prerouting-published").toSocket().accept();
+    }
+    rivals.forEach(rival -> spare(rules.rule("output-published"), rival));
+    dispatchPublished(rules, "prerouting-published", true);
+    dispatchPublished(rules, "output-published", false);
     rules.natChain("postrouting", TableChange.POSTROUTING, KernelIds.CHAIN_SERVICE_SNAT);
     rules
         .rule("postrouting")
@@ -160,15 +171,27 @@ final class ServiceRuleset {
 
   private static void destinationNat(Ruleset rules, String first, int hook, Field device) {
     rules.natChain(first, hook, KernelIds.CHAIN_SERVICE_DNAT);
-    String chain = first + "-published";
-    rules.natChain(chain, hook, KernelIds.CHAIN_PUBLISHED_DNAT);
+    rules.natChain(first + "-published", hook, KernelIds.CHAIN_PUBLISHED_DNAT);
     FAMILIES.forEach(
         ipv6 -> rules.rule(first).family(ipv6).in(addresses(ipv6, device)).jump(VIRTUAL));
+  }
+
+  /**
+   * Leaves the host's own connections to a program, whose socket the output hook cannot look up.
+   */
+  private static void spare(RuleWriter rule, Listener rival) {
+    HostPort port = rival.port();
+    Optional.ofNullable(port.address()).ifPresent(ip -> rule.family(ip.isIpv6()));
+    port.boundTo().ifPresent(ip -> rule.to(ip.toInetAddress()));
+    rule.protocol(rival.protocol().number()).toPorts(port.port(), port.port()).accept();
+  }
+
+  private static void dispatchPublished(Ruleset rules, String chain, boolean incoming) {
     // Nothing from ::1 can leave the host. It goes to the proxy.
     InetAddress loopback = HostPort.IPV6_LOOPBACK.toInetAddress();
     rules.rule(chain).to(loopback).nat().dispatch(bound(true));
     rules.rule(chain).to(loopback).accept();
-    if (hook == TableChange.PREROUTING) {
+    if (incoming) {
       // NAT runs before routing would drop these, and would open localhost's ports to the LAN.
       rules.rule(chain).to(IpPrefix.parse("127.0.0.0/8")).accept();
     }
@@ -315,7 +338,7 @@ final class ServiceRuleset {
         .forEach(host -> part.elements.add(hostPort(frontend, host, ipv6).jumpingTo(entry)));
   }
 
-  /** Nothing listens on port 0, so the host refuses, even if a program has the published port. */
+  /** Nothing listens on port 0, so the host refuses. */
   private static void refuseOnHost(RuleWriter rule, Frontend frontend) {
     boolean ipv6 = frontend.isIpv6();
     rule.family(ipv6).protocol(frontend.protocol().number()).nat().toPortZero(ipv6);

@@ -58,6 +58,7 @@ final class ServiceTables {
       List<ServiceNetwork> networks,
       List<DesiredGateway> routers,
       Map<Integer, Integer> zones,
+      List<Listener> rivals,
       boolean observe) {
     updateParts(networks);
     clients.forEach(contents::remove);
@@ -65,7 +66,9 @@ final class ServiceTables {
     clients.forEach(contents::add);
     boolean unused = networks.isEmpty();
     Ruleset rules =
-        unused ? new Ruleset(ServiceRuleset.INET) : ServiceRuleset.inet(networks, zones, observe);
+        unused
+            ? new Ruleset(ServiceRuleset.INET)
+            : ServiceRuleset.inet(networks, zones, rivals, observe);
     routers.forEach(gateway -> ServiceRuleset.routed(rules, gateway));
     parts.values().forEach(part -> rules.include(part.rules()));
     updateTracking(networks);

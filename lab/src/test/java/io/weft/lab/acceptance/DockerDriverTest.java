@@ -134,26 +134,22 @@ class DockerDriverTest {
   @Test
   void aContainerKeepsThePortThatAServicePublishes() {
     serve(one, "rival", "--network blue --label app=rival");
-    two.sh(
-        "weft service create rivals --network blue --select app=rival --port 80 --publish 0.0.0.0:8080 --publish 8081");
+    String create = "weft service create rivals --network blue --select app=rival --port 80";
+    assertThat(one.run(create + " --publish 0.0.0.0:8080").err()).contains("8080/tcp on host h2");
+    two.sh(create + " --publish 8081");
     try {
       awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:8081", "rival");
-      awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.1:8080", "rival");
-      for (Host client : List.of(hosts.router(), two)) {
-        assertThat(client.sh("curl -sSm3 http://192.0.2.2:8080")).isEqualTo("db");
-      }
-      eventually(
-          () ->
-              assertThat(two.client().status().warnings())
-                  .filteredOn(warning -> warning.code().equals("port-conflict"))
-                  .singleElement()
-                  .asString()
-                  .contains("8080"));
-
       awaitOutput(one, "curl -sSm3 'http://[::1]:8081'", "rival");
       serve(one, "latecomer", "-p 8081:80");
       awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.1:8081", "latecomer");
       awaitOutput(one, "curl -sSm3 'http://[::1]:8081'", "latecomer");
+      eventually(
+          () ->
+              assertThat(one.client().status().warnings())
+                  .filteredOn(warning -> warning.code().equals("port-conflict"))
+                  .singleElement()
+                  .asString()
+                  .contains("8081"));
       one.sh("docker rm -f latecomer");
     } finally {
       two.sh("weft service rm rivals");

@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -231,17 +232,44 @@ final class ServiceClusterTest {
   }
 
   @Test
-  void aPublishedPortWithoutBackendsRefusesAheadOfALocalProgram() throws Exception {
+  void aProgramKeepsItsPortWhetherItStartsBeforeOrAfterTheService() throws Exception {
     var hosts = lab.lab().status().hosts();
     Path one = Path.of(hosts.get(0).netns());
     Path two = Path.of(hosts.get(1).netns());
-    try (var _ = new TestBackend(new AcceptanceLab.Attached(1, rig.client.view(), one))) {
-      untilRound(two, hosts.get(0).address(), TestBackend.PORT, "client");
-      rig.weft(
-          "service create lb-empty --network balanced --select app=none --port 80 --publish 8080");
-      untilRound(two, hosts.get(0).address(), TestBackend.PORT, "ConnectException");
-      untilRound(one, "127.0.0.1", TestBackend.PORT, "ConnectException");
+    String address = hosts.get(1).address();
+    int port = TestBackend.PORT;
+    String publish = "service update lb-rival --publish " + port;
+    rig.create("lb-rival", "");
+    try (var _ = new TestBackend("program", two)) {
+      Path file = lab.folder().resolve("rival.yaml");
+      Files.writeString(
+          file,
+          "services: [{name: lb-new, network: balanced, select: {a: b}, ports: [80], publish: [8080]}]");
+      for (String command :
+          List.of(
+              publish,
+              "service create lb-new --network balanced --select a=b --port 80/udp --publish 127.0.0.1:8080/udp",
+              "apply -f " + file)) {
+        var outcome = lab.weft(1, command.split(" ", -1));
+        assertThat(outcome.code()).as(command).isNotZero();
+        assertThat(outcome.err())
+            .containsPattern("8080/(tcp|udp) on host " + lab.client(2).status().name());
+      }
     }
+    rig.weft(publish);
+    untilRound(one, address, port, "b1", "b2", "b3");
+    try (var _ = new TestBackend("program", two);
+        DatagramSocket flow = flow(one, address, port)) {
+      assertThat(ask(one, address, port)).startsWith("program");
+      assertThat(ask(flow)).startsWith("program");
+      untilRound(two, "127.0.0.1", port, "program");
+      untilRound(two, "::1", port, "program");
+      untilRound(two, hosts.get(0).address(), port, "b1", "b2", "b3");
+      until(
+          "host 2 warns",
+          () -> lab.client(2).status().warnings().toString().contains("port-conflict"));
+    }
+    assertThat(ask(one, address, port)).startsWith("b");
   }
 
   @Test

@@ -55,6 +55,7 @@ import io.weft.node.resource.policies.FailingTests;
 import io.weft.node.resource.policies.PolicyResource;
 import io.weft.node.resource.registry.RecoveryResource;
 import io.weft.node.resource.registry.RegistryWatch;
+import io.weft.node.resource.services.PortConflicts;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.node.services.SocketTable;
@@ -278,6 +279,7 @@ final class AgentAssembly {
     loop.put(new UnderlayInput.FormerDetours(PeerIdFile.detoured(files.directory()).load()));
     files.pending().onFailure(cause -> loop.put(new Storage.WriteFailed(cause)));
     HostMonitor monitor = opened(new HostMonitor(settings, local, plane, loop));
+    monitor.add(_ -> new PortConflicts(calls).problems());
     StandbyKeeper standby = new StandbyKeeper(settings.socket(), dns);
     health.add(standby::problems);
     process.onClearKernel(
@@ -314,6 +316,7 @@ final class AgentAssembly {
     flows.start(emit);
     api.flows().listen();
     WithheldLabels.listen(calls);
+    new PortConflicts(calls).listen();
     health.add(opened(AutomaticBackups.start(calls, files.backups()))::problems);
     transport.start(carrier);
     health.add(monitor::problems);

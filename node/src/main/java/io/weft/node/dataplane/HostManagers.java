@@ -10,6 +10,7 @@ import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.node.services.ContainerProxy;
 import io.weft.node.services.Ipv6Proxy;
+import io.weft.node.services.SocketTable;
 import io.weft.node.services.TrafficSampler;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.Problem;
@@ -82,7 +83,7 @@ public final class HostManagers implements AutoCloseable {
             policy,
             new DriverManager(plane),
             List.of(
-                new ServiceManager(kernel, BrNetfilterModule.onDemand()),
+                new ServiceManager(kernel, BrNetfilterModule.onDemand(), SocketTable::listeners),
                 proxy,
                 containerProxy,
                 sampler));

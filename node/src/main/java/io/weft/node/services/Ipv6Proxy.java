@@ -1,11 +1,11 @@
 package io.weft.node.services;
 
+import io.weft.hostnet.service.Listener;
 import io.weft.linux.ip.IpAddress;
 import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.Frontend;
 import io.weft.vxlan.desired.HostPort;
-import io.weft.vxlan.desired.PortRange.Protocol;
 import io.weft.vxlan.desired.ServiceNetwork;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.manager.ApplyFailure;
@@ -15,7 +15,6 @@ import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
   private final Kernel host;
   private final ProxyListeners listeners;
   private final ProxyRedirect redirect;
-  private final Map<Protocol, List<HostPort>> servers = new EnumMap<>(Protocol.class);
+  private List<Listener> servers = List.of();
   private Map<ProxyFlows.Port, Frontend> applied = Map.of();
 
   private record Upstream(Frontend frontend) implements ProxyFlows.Target {
@@ -93,7 +92,7 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
   public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     Map<ProxyFlows.Port, Frontend> wanted = desired.services().map(this::ports).orElse(applied);
     if (depth != ReconcileDepth.CHANGES || !wanted.keySet().equals(applied.keySet())) {
-      servers.clear();
+      servers = wanted.isEmpty() ? List.of() : SocketTable.listeners();
     }
     if (!wanted.equals(applied)) {
       Map<ProxyFlows.Port, ProxyFlows.Target> targets = new HashMap<>();
@@ -157,8 +156,8 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
    * docker-proxy, which a redirect would bypass.
    */
   private boolean isTaken(ProxyFlows.Port port) {
-    return servers.computeIfAbsent(port.protocol(), SocketTable::ipv6Listeners).stream()
-        .anyMatch(server -> server.port() == port.number() && server.covers(port.ip()));
+    return servers.stream()
+        .anyMatch(new Listener(port.protocol(), new HostPort(port.ip(), port.number()))::overlaps);
   }
 
   private static ApplyFailure cannotListen(ProxyFlows.Port port, String service, String cause) {

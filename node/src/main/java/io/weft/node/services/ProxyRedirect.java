@@ -74,6 +74,12 @@ final class ProxyRedirect implements AutoCloseable {
     for (int hook : List.of(TableChange.PREROUTING, TableChange.OUTPUT)) {
       String chain = "to-proxy-" + hook;
       rules.natChain(chain, hook, KernelIds.CHAIN_PROXY_DNAT);
+      if (hook == TableChange.PREROUTING) { // a program that has the published port keeps it
+        ports.keySet().stream()
+            .map(Port::number)
+            .distinct()
+            .forEach(number -> rules.rule(chain).toPorts(number, number).toSocket().accept());
+      }
       rules.rule(chain).family(true).toHost().jump(PORTS);
     }
   }

@@ -1,5 +1,6 @@
 package io.weft.node.services;
 
+import io.weft.hostnet.service.Listener;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPort;
@@ -11,7 +12,6 @@ import io.weft.vxlan.desired.HostPort;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -56,6 +56,11 @@ public final class SocketTable {
           Integer.parseInt(fields[5], 16));
     }
 
+    HostPort local() {
+      IpAddress ip = IpAddress.of(SocketTable.address(address));
+      return new HostPort(ip.isIpv6() && ip.value().signum() == 0 ? null : ip, port);
+    }
+
     boolean fromItself() {
       return address.equals(peer);
     }
@@ -63,37 +68,25 @@ public final class SocketTable {
 
   private SocketTable() {}
 
-  /** The ports that servers hold for IPv4 clients, which a socket on {@code ::} may serve too. */
-  public static Set<HostPort> ipv4Listeners(PortRange.Protocol protocol) throws IOException {
-    boolean tcp = protocol == PortRange.Protocol.TCP;
-    Set<HostPort> ports = new HashSet<>();
-    var _ =
-        any(
-            tcp ? "tcp" : "udp",
-            row -> {
-              if (row.state() == (tcp ? LISTEN : UNCONNECTED)) {
-                InetAddress local = address(row.address());
-                if (local instanceof Inet4Address) {
-                  ports.add(new HostPort(IpAddress.ofBytes(local.getAddress()), row.port()));
-                } else if (local.isAnyLocalAddress()) {
-                  ports.add(new HostPort(null, row.port()));
-                }
-              }
-              return false;
-            });
-    return ports;
+  /** The ports that servers hold. A socket on {@code ::} may serve both IP versions. */
+  public static List<Listener> listeners() {
+    return Stream.of("tcp", "tcp6", "udp", "udp6")
+        .filter(table -> Files.exists(TABLES.resolve(table))) // IPv6 may be disabled
+        .flatMap(table -> listeners(table).stream())
+        .distinct()
+        .toList();
   }
 
-  /** The ports that servers hold for IPv6 clients. */
-  static List<HostPort> ipv6Listeners(PortRange.Protocol protocol) {
-    boolean tcp = protocol == PortRange.Protocol.TCP;
-    try (Stream<String> lines = Files.lines(TABLES.resolve(tcp ? "tcp6" : "udp6"))) {
+  private static List<Listener> listeners(String table) {
+    boolean tcp = table.startsWith("tcp");
+    PortRange.Protocol protocol = tcp ? PortRange.Protocol.TCP : PortRange.Protocol.UDP;
+    try (Stream<String> lines = Files.lines(TABLES.resolve(table))) {
       return lines
           .skip(1)
           .map(Row::parse)
           .takeWhile(row -> !tcp || row.state() == LISTEN) // listeners come first
           .filter(row -> tcp || row.state() == UNCONNECTED)
-          .map(row -> new HostPort(IpAddress.of(address(row.address())), row.port()))
+          .map(row -> new Listener(protocol, row.local()))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

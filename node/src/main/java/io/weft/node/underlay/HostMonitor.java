@@ -50,7 +50,6 @@ public final class HostMonitor implements AutoCloseable {
                 new FloodTask(settings.vxlan().floodLimit()),
                 new LinkMtuTask(settings, local, plane, inputs),
                 new AdvertisedLinkTask(core),
-                new SharedPortTask(core),
                 new RouteTask()));
   }
 

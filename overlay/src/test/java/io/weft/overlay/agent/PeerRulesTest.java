@@ -49,6 +49,7 @@ class PeerRulesTest {
           BodyCase.FORWARDED_JOIN_REPLY,
           RpcTopic.VERIFY,
           RpcTopic.NETWORK_USE,
+          RpcTopic.PORT_USE,
           RpcTopic.ADMIN_COMMAND,
           RpcTopic.FLOWS);
 

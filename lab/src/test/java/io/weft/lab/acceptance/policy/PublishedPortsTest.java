@@ -148,8 +148,7 @@ class PublishedPortsTest {
     maxConnections = 1;
     publish(preserve, new HostPort(null, PORT));
     Path own = hosts.getFirst().netns();
-    try (var _ = rig.one.namespace.call(() -> new ServerSocket(PORT));
-        Socket other = ServiceRig.connect(client, "2001:db8::2", PORT)) {
+    try (Socket other = ServiceRig.connect(client, "2001:db8::2", PORT)) {
       assertThat(ask(other)).startsWith("web");
       for (Path from : List.of(client, own)) {
         for (String ip : List.of("192.0.2.1", "2001:db8::1")) {

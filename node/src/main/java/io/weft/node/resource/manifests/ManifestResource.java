@@ -12,6 +12,7 @@ import io.weft.node.http.Route;
 import io.weft.node.input.InputFiles;
 import io.weft.node.resource.networks.NetworkResource;
 import io.weft.node.resource.policies.PolicyTests;
+import io.weft.node.resource.services.PortConflicts;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.NetworkUseController;
 import io.weft.overlay.agent.query.PolicyQueries;
@@ -34,6 +35,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.machine.RegistryState;
+import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryCommand;
 import java.net.InetAddress;
@@ -162,6 +164,8 @@ public final class ManifestResource {
         } catch (ApiException e) {
           throw new ManifestException(difference.id(), "kind cannot change: " + e.line());
         }
+      } else if (difference.after() instanceof Resource.OfService(CreateService service)) {
+        new PortConflicts(calls).requireFree(service.name(), service.network(), service.spec());
       }
     }
     RegistryState copy = copyOfRegistry();

@@ -77,6 +77,7 @@ public final class ServiceResource {
       throw new ApiException(ErrorKind.USAGE, "ip: " + e.getMessage(), e);
     }
     ServiceSpec spec = request.balancer() == null ? null : ServiceViews.spec(request.balancer());
+    new PortConflicts(calls).requireFree(request.name(), request.network(), spec);
     var command =
         new ServiceCommands.CreateService(request.name(), request.network(), wanted, spec);
     return view(
@@ -101,10 +102,9 @@ public final class ServiceResource {
       throw new ApiException(
           ErrorKind.REFUSED, id + " is not load-balanced; remove it, and create it with --select");
     }
-    return view(
-        calls.submit(
-            new ServiceCommands.UpdateService(
-                name, ServiceViews.updated(old.balancing(), request))));
+    ServiceSpec spec = ServiceViews.updated(old.balancing(), request);
+    new PortConflicts(calls).requireFree(name, old.network(), spec);
+    return view(calls.submit(new ServiceCommands.UpdateService(name, spec)));
   }
 
   @Route(

@@ -51,7 +51,7 @@ public record PeerRule(Role role, @Nullable Budget budget) {
 
   public static PeerRule of(RpcTopic topic) {
     return switch (topic) {
-      case VERIFY, FLOWS, NETWORK_USE, ADMIN_COMMAND -> ADMINS;
+      case VERIFY, FLOWS, NETWORK_USE, PORT_USE, ADMIN_COMMAND -> ADMINS;
       case EXPLAIN -> limited(Budget.COSTLY_MESSAGES); // only for a network in scope
       case SIGN_SVID -> limited(Budget.COSTLY_MESSAGES); // only for an identity that names it
       case CATCH_UP -> limited(Budget.COSTLY_MESSAGES); // every member has the whole registry

@@ -10,6 +10,7 @@ public enum RpcTopic {
   VERIFY("verify"),
   FLOWS("flows"),
   NETWORK_USE("network-use"),
+  PORT_USE("port-use"),
   ADMIN_COMMAND("admin-command"),
   SIGN_SVID("sign-svid"),
   CONFIRM_OWNERS("confirm-owners"),

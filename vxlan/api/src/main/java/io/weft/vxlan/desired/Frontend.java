@@ -116,6 +116,11 @@ public record Frontend(
     return Stream.concat(slots.stream(), split.retained().stream());
   }
 
+  /** The host ports, whether NAT or the proxy serves them. */
+  public Stream<HostPort> hostPorts() {
+    return Stream.concat(published.stream(), proxied.stream());
+  }
+
   /** Whether policy lets this client use the host ports. */
   public boolean admits(IpAddress client) {
     return sources.stream().allMatch(blocks -> blocks.stream().anyMatch(b -> b.contains(client)));
