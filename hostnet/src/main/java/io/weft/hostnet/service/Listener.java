@@ -25,6 +25,6 @@ public record Listener(Protocol protocol, HostPort port) {
 
   @Override
   public String toString() {
-    return port + "/" + protocol;
+    return port + "/" + protocol.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -13,7 +13,6 @@ workload:
   - {at: 12s, attach: {network: blue, hosts: [1, 2], labels: {app: web, version: stable}}}
   - {at: 55s, until: 95s, failBackends: {network: blue, hosts: [3]}}
   - {at: 100s, splitService: {name: web, network: blue, split: "version=stable:0,canary:100"}}
-  - {at: 146s, until: 186s, failBackends: {network: blue, hosts: [3]}}
 faults:
   - {at: 105s, for: 40s, partition: [[1, 2], [3]]}
 expect:

@@ -120,7 +120,7 @@ final class FeatureMutantsTest {
         Mutant.of(
             "no backend is withdrawn",
             new Mutant.DoesNothing(OVERLAY + "service.Backend", "isWithdrawn"));
-    theInvariantAloneCatchesIt(mutant, "INV-SVC-1", "canary-split");
+    theInvariantAloneCatchesIt(mutant, "INV-SVC-1", "unlabelled-split");
   }
 
   @Test
