@@ -169,7 +169,9 @@ final class LimitRules {
     for (Places places : limits) {
       rules
           .rule(chain)
-          .in(places.holders())
+          .sets()
+          .get(places.holders())
+          .then()
           .limitEach(places.closed(), 1, 1)
           .jump(places.release());
     }
