@@ -8,10 +8,9 @@ import io.weft.linux.ffi.SecurityLabels;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.WorkloadIdentity.FileOwner;
+import io.weft.testing.ChownOnly;
 import io.weft.testing.Prerequisite;
-import io.weft.testing.Programs;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -185,7 +184,6 @@ class FilesTest {
             Map.of("db", new FileOwner(200_999, 300_998), "web", new FileOwner(200_000, 300_000)));
   }
 
-  /** Under systemd, root has neither CAP_FOWNER nor CAP_DAC_OVERRIDE. */
   @Test
   @Tag("ci")
   void renewalNeedsNoCapabilityButChown() throws Exception {
@@ -193,20 +191,7 @@ class FilesTest {
     for (Path created : List.of(parent, web)) { // as Docker does under userns-remap
       Files.setAttribute(Files.createDirectory(created), "unix:uid", 200_000);
     }
-    Process process =
-        Programs.command(
-                "setpriv",
-                "--bounding-set=-all,+chown",
-                "--inh-caps=-all",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Renewing.class.getName(),
-                parent.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    ChownOnly.run(Renewing.class, parent);
     assertThat(ownerOf(web.resolve("svid_key.pem"))).isEqualTo(owner);
     assertThat(PemFiles.list(parent)).containsExactly(web);
     assertThat(PemFiles.list(web)).hasSize(6);

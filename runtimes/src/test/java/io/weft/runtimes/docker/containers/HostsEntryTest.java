@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.weft.runtimes.docker.engine.Engine;
+import io.weft.testing.ChownOnly;
 import io.weft.testing.Prerequisite;
-import io.weft.testing.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -42,27 +42,13 @@ final class HostsEntryTest {
     assertThatIOException().isThrownBy(entry(huge)::addIfMissing).withMessageContaining("1 MiB");
   }
 
-  /** Under systemd, root has neither CAP_FOWNER nor CAP_DAC_OVERRIDE. */
   @Test
   @Tag("ci")
   void editsTheFileOfARemappedRoot() throws Exception {
     Path file = write("::ffff:" + LINE);
     Prerequisite.NETNS.require(Files.getAttribute(file, "unix:uid").equals(0), "needs root");
     Files.setAttribute(file, "unix:uid", 200_000);
-    Process process =
-        Programs.command(
-                "setpriv",
-                "--bounding-set=-all,+chown",
-                "--inh-caps=-all",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Unmapping.class.getName(),
-                file.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
-    assertThat(process.waitFor()).as(output).isZero();
+    ChownOnly.run(Unmapping.class, file);
     assertThat(file).hasContent(LINE);
     assertThat(Files.getAttribute(file, "unix:uid")).isEqualTo(200_000);
   }
