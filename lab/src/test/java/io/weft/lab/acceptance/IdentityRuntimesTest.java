@@ -89,11 +89,13 @@ final class IdentityRuntimesTest {
     host.sh(
         podman
             + " run -d --stop-signal KILL --cgroup-parent $(</run/cgroup-parent) --name pod"
-            + " --uidmap 0:400000:2000 --gidmap 0:500000:2000"
+            + " --uidmap 0:400000:2000 --gidmap 0:500000:2000 --network-alias _y"
             + flags("pod")
             + " localhost/busybox sleep 3600");
     try {
       awaitOutput(host, podman + " exec pod" + READ_KEY, "1");
+      eventually(
+          () -> assertThat(host.run("weft -o json status").out()).contains("lack the aliases _y"));
     } finally {
       host.sh(podman + " rm -f pod");
     }

@@ -11,6 +11,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.control.EndpointIds;
 import io.weft.node.control.Gateways;
 import io.weft.node.dns.DnsService;
+import io.weft.node.runtime.DroppedAliases;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.endpoint.AttachOrder;
@@ -38,7 +39,12 @@ import java.util.SortedMap;
 import java.util.function.Function;
 
 /** Attaches and releases the containers of both plugins. */
-record Containers(CoreClient calls, DnsService dns, SavedLabels saved, PodmanHosts hosts) {
+record Containers(
+    CoreClient calls,
+    DnsService dns,
+    SavedLabels saved,
+    PodmanHosts hosts,
+    DroppedAliases aliases) {
   static final String NAMESERVER = "127.0.0.11";
 
   /**
@@ -129,6 +135,7 @@ record Containers(CoreClient calls, DnsService dns, SavedLabels saved, PodmanHos
         || !record.labels().equals(labels.all())) {
       saved.save(record, labels);
     }
+    aliases.update(request.owner(), request.metadata());
     if (request.resolver()) {
       dns.serveNow(request.netns());
     }

@@ -1,6 +1,7 @@
 package io.weft.runtimes.cni;
 
 import io.weft.node.api.ApiException;
+import io.weft.node.runtime.DroppedAliases;
 import io.weft.node.runtime.PodHook;
 import io.weft.node.runtime.RuntimeAdapter;
 import io.weft.overlay.agent.control.Problem;
@@ -26,6 +27,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
   private static final String PATH = "/plugin/v1";
   private static final Logger LOG = LoggerFactory.getLogger(RuntimePlugins.class);
 
+  private final DroppedAliases aliases = new DroppedAliases();
   private volatile @Nullable Agent agent;
   private volatile @Nullable PodHook pods;
   private volatile @Nullable SavedLabels labels;
@@ -63,6 +65,8 @@ public final class RuntimePlugins implements RuntimeAdapter {
   public void problems(Consumer<Problem> report) {
     Optional.ofNullable(labels).ifPresent(known -> known.problems(report));
     Optional.ofNullable(bridges).ifPresent(known -> known.problems(report));
+    aliases.problems(
+        owner -> agent().calls().endpoints(core -> core.lifecycle().of(owner)).isPresent(), report);
   }
 
   @Override
@@ -106,7 +110,8 @@ public final class RuntimePlugins implements RuntimeAdapter {
 
   private String dispatch(PluginCall call) {
     Containers containers =
-        new Containers(agent().calls(), agent().dns(), Objects.requireNonNull(labels), hosts());
+        new Containers(
+            agent().calls(), agent().dns(), Objects.requireNonNull(labels), hosts(), aliases);
     if (call.command().equals("describe")) {
       Owner.Kind kind = call.protocol().equals("netavark") ? Owner.Kind.NETAVARK : Owner.Kind.CNI;
       return containers.describe(

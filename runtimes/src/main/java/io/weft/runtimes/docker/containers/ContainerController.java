@@ -2,6 +2,7 @@ package io.weft.runtimes.docker.containers;
 
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
+import io.weft.node.runtime.DroppedAliases;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.endpoint.LabelUse;
@@ -10,7 +11,6 @@ import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.overlay.endpoint.Stage;
-import io.weft.overlay.health.ClusterProblems;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.service.BackendState;
 import io.weft.runtimes.docker.agent.ControlPlane;
@@ -32,7 +32,7 @@ public final class ContainerController {
   private final Sandboxes sandboxes;
 
   private final Map<Owner, String> failing = new ConcurrentHashMap<>();
-  private final Map<Owner, List<String>> droppedAliases = new ConcurrentHashMap<>();
+  private final DroppedAliases aliases = new DroppedAliases();
 
   /**
    * The inputs of each joined container's record. A pass skips a container whose inputs are
@@ -75,7 +75,7 @@ public final class ContainerController {
         new HashSet<>(containers.owners()); // read first, so that no new endpoint counts
     List<LocalEndpoint> local = control.ownedBy(Owner.Kind.DOCKER);
     local.forEach(endpoint -> gone.remove(endpoint.owner()));
-    Stream.of(containers.owners(), failing.keySet(), droppedAliases.keySet(), published.keySet())
+    Stream.of(containers.owners(), failing.keySet(), published.keySet())
         .forEach(owners -> owners.removeAll(gone));
     MetadataBudget.Share labelBudget = control.endpoints(LifecycleView::labelBudget);
     Map<String, Container> byEndpoint = table.byEndpoint();
@@ -98,14 +98,7 @@ public final class ContainerController {
 
   /** Reports dropped aliases, and the first endpoint failure. Thread-safe. */
   public void problems(Consumer<Problem> report) {
-    List<String> dropped = droppedAliases.values().stream().flatMap(List::stream).toList();
-    if (!dropped.isEmpty()) {
-      report.accept(
-          Problem.warn(
-              "docker-aliases-dropped",
-              "Weft's DNS and certificates lack the aliases " + ClusterProblems.names(dropped),
-              "give a container at most 64 aliases, about 2 KB in total, of letters, digits, '.', '_' and '-'"));
-    }
+    aliases.problems(containers.owners()::contains, report);
     failing.values().stream()
         .sorted()
         .findFirst()
@@ -124,7 +117,7 @@ public final class ContainerController {
       failing.remove(owner);
       Containers.Description full = containers.cached(owner);
       if (full != null) {
-        droppedAliases.put(owner, MetadataBudget.droppedAliases(full.metadata()));
+        aliases.update(owner, full.metadata());
       }
       return endpoint.stage() == Stage.JOINED;
     } catch (ApiException | IllegalStateException e) {
