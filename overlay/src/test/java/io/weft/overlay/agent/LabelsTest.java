@@ -6,6 +6,7 @@ import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.endpoints.LocalEndpoints;
 import io.weft.overlay.agent.labels.LabelIndex;
 import io.weft.overlay.agent.services.ServiceController;
+import io.weft.overlay.agent.services.ServiceInput;
 import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.endpoint.MetadataBudget;
@@ -174,6 +175,16 @@ final class LabelsTest {
     assertThat(traefik().document().toString())
         .contains(url(worker))
         .doesNotContain("priority", "mine", "elsewhere", "weight");
+  }
+
+  @Test
+  void aWorkerCanDrainItsReplicaFromTraefik() {
+    EndpointRecord admin = start(1, LabelGroup.TRAEFIK, SITE + " weft.workers=true");
+    EndpointRecord worker = start(3, LabelGroup.TRAEFIK, SITE);
+    assertThat(traefik().document().toString()).contains(url(admin), url(worker));
+    world.get(3).put(new ServiceInput.SetDrained(List.of(worker.id()), true, new Answer<>()));
+    world.run(1_000);
+    assertThat(traefik().document().toString()).contains(url(admin)).doesNotContain(url(worker));
   }
 
   @Test
