@@ -9,6 +9,7 @@ export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}
 export HOST_SOFTWARE=$WEFT_CACHE/host-software
 export CLUSTER_PROGRAMS=$WEFT_CACHE/cluster-programs
 export PODMAN5_ROOT=$WEFT_CACHE/podman5
+export GO_SPIFFE=$WEFT_CACHE/go-spiffe
 export JDK21=$WEFT_CACHE/jdk21
 export PATH="$WEFT_CACHE/bin:$PATH:/usr/sbin:/sbin"
 
