@@ -7,8 +7,10 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostInput.Datagram;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.consensus.ReplicaHaltedException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,9 @@ public final class ControlLoop implements AutoCloseable {
   /** The age at which a queued datagram is dropped. By then, its sender has retried or given up. */
   private static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** The time after which pending reads give way to inputs and timers. */
+  private static final long READ_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private sealed interface Work {
     long queuedNanos();
 
@@ -55,6 +60,7 @@ public final class ControlLoop implements AutoCloseable {
   }
 
   private final BlockingQueue<Work> queue = new ArrayBlockingQueue<>(MAX_QUEUED);
+  private final Queue<Work.Read<?>> reads = new ArrayDeque<>();
   private final HostCore core;
   private final HostEffects effects;
   private final Runnable failed;
@@ -155,7 +161,8 @@ public final class ControlLoop implements AutoCloseable {
     try (stalls) {
       while (!closed) {
         long idleNanos = System.nanoTime();
-        long wait = Math.min(core.nextDeadlineNanos() - idleNanos, MAX_WAIT_NANOS);
+        long wait =
+            !reads.isEmpty() ? 0 : Math.min(core.nextDeadlineNanos() - idleNanos, MAX_WAIT_NANOS);
         Work work = wait > 0 ? queue.poll(wait, TimeUnit.NANOSECONDS) : queue.poll();
         long wokeNanos = System.nanoTime();
         long sleepNanos = work == null ? wait : Math.min(wait, work.queuedNanos() - idleNanos);
@@ -181,13 +188,16 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs this work in one batch with the inputs queued right behind it. Null stands for a timer.
-   */
+  /** Steps with the queued inputs or a timer, and only then reads, so that probes go first. */
   private void run(@Nullable Work first, long nowNanos) {
     List<HostInput> inputs = new ArrayList<>();
-    Work next = first;
-    while (next instanceof Work.Step step) {
+    for (Work next = first;
+        next != null;
+        next = inputs.size() < MAX_TOGETHER && reads.size() < MAX_QUEUED ? queue.poll() : null) {
+      if (!(next instanceof Work.Step step)) {
+        reads.add((Work.Read<?>) next);
+        continue;
+      }
       byte[] datagram = datagramOf(step.input());
       if (datagram != null) {
         backlog.taken(datagram);
@@ -197,9 +207,8 @@ public final class ControlLoop implements AutoCloseable {
       } else {
         inputs.add(step.input());
       }
-      next = inputs.size() < MAX_TOGETHER ? queue.poll() : null;
     }
-    if (inputs.isEmpty() && next == null) {
+    if (inputs.isEmpty() && (reads.isEmpty() || core.nextDeadlineNanos() <= nowNanos)) {
       inputs.add(new HostInput.Timer());
     }
     if (!inputs.isEmpty()) {
@@ -214,7 +223,10 @@ public final class ControlLoop implements AutoCloseable {
       stretch = core.stretch();
       observers.accept(core);
     }
-    if (next instanceof Work.Read<?> read) {
+    long endNanos = System.nanoTime() + READ_SLICE_NANOS;
+    for (var read = reads.poll();
+        read != null;
+        read = System.nanoTime() < endNanos ? reads.poll() : null) {
       read.run(core); // between two steps, after all that came before it
     }
   }

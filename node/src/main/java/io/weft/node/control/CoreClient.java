@@ -1,5 +1,6 @@
 package io.weft.node.control;
 
+import io.weft.collect.Cancellation;
 import io.weft.gossip.Member;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -58,11 +59,17 @@ public final class CoreClient {
    * Reads several views in one turn of the control thread. Prefer a single view, below. Steps may
    * run between two calls, so reads that must be consistent belong in one.
    *
-   * @throws ApiException when the core does not respond
+   * @throws ApiException when the core does not respond, or the request was cancelled
    */
   public <T> T read(Function<HostQueries, T> query) {
+    Runnable check = Cancellation.current();
+    Function<HostQueries, T> unlessCancelled =
+        core -> {
+          check.run();
+          return query.apply(core);
+        };
     try {
-      return loop.read(query).get(stretched(READ_SECONDS, MAX_STRETCH), TimeUnit.SECONDS);
+      return loop.read(unlessCancelled).get(stretched(READ_SECONDS, MAX_STRETCH), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiException(ErrorKind.REFUSED, "the agent is stopping", e);

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.weft.collect.Cancellation;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.Json;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,10 +35,12 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(ApiHandler.class);
+  private static final long SLICE_NANOS = 10_000_000;
 
   private final Router router;
   private final Executor workers;
   private boolean busy;
+  private long pausedNanos = System.nanoTime();
 
   ApiHandler(Router router, Executor workers) {
     this.router = router;
@@ -70,7 +74,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     String method = request.method().name();
     String accept = request.headers().get(HttpHeaderNames.ACCEPT, "");
     String lastEventId = request.headers().get(EventStream.LAST_EVENT_ID);
-    workers.execute(
+    Runnable check = router.isCancellable(method, path) ? () -> check(ctx) : Cancellation.NEVER;
+    Runnable work =
         () -> {
           try {
             if (isStream(method, path, query, accept)) {
@@ -88,7 +93,19 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           } catch (RuntimeException | Error e) {
             fail(ctx, keepAlive, e);
           }
-        });
+        };
+    workers.execute(() -> Cancellation.run(check, work));
+  }
+
+  private void check(ChannelHandlerContext ctx) {
+    if (!ctx.channel().isActive()) {
+      throw new ApiException(ErrorKind.REFUSED, "the client has disconnected");
+    }
+    // Virtual threads are not preempted, and backends' health checks share their carriers.
+    if (Thread.currentThread().isVirtual() && System.nanoTime() - pausedNanos > SLICE_NANOS) {
+      LockSupport.parkNanos(1);
+      pausedNanos = System.nanoTime();
+    }
   }
 
   private boolean isStream(String method, String path, Map<String, String> query, String accept) {

@@ -26,6 +26,9 @@ public @interface Route {
   /** Refuses nulls and duplicate keys, for bodies in which an absent key grants more access. */
   boolean exactBody() default false;
 
+  /** Stops at its next read or check if the client disconnects. A GET always does. */
+  boolean cancellable() default false;
+
   /** Streams the event log instead when the client requests Server-Sent Events. */
   boolean streamsEvents() default false;
 }

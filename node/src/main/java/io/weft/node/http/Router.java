@@ -61,6 +61,13 @@ public final class Router {
         .anyMatch(o -> o.route().streamsEvents() && o.path().equals(path));
   }
 
+  boolean isCancellable(String method, String path) {
+    return method.matches("GET|HEAD")
+        || handlers.keySet().stream()
+            .anyMatch(
+                o -> o.route().cancellable() && (method + " " + path).equals(o.route().value()));
+  }
+
   /**
    * Runs a request and waits for its response. HEAD is routed as GET.
    *

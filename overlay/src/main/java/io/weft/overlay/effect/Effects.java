@@ -1,5 +1,6 @@
 package io.weft.overlay.effect;
 
+import io.weft.collect.Cancellation;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.format.Resource;
 import io.weft.overlay.input.Nearest;
@@ -58,6 +59,7 @@ public final class Effects {
   public static Effects of(List<Resource> resources, Surroundings cluster, boolean spread) {
     Effects effects = new Effects(resources, cluster, spread);
     for (Resource resource : resources) {
+      Cancellation.check();
       switch (resource) {
         case Resource.OfPolicy(Policy policy) -> effects.policy(resource, policy);
         case Resource.OfService service -> effects.service(service);

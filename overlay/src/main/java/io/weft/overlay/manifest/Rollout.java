@@ -1,5 +1,6 @@
 package io.weft.overlay.manifest;
 
+import io.weft.collect.Cancellation;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.Resource;
@@ -256,6 +257,7 @@ public final class Rollout {
     List<RegistryCommand> batch = new ArrayList<>();
     int batchBytes = 0;
     for (Step step : steps) {
+      Cancellation.check();
       RegistryCommand command =
           step.command() instanceof CreateNetwork create ? complete.apply(create) : step.command();
       RegistryCommand trial = step.batched() ? new Batch(owner, List.of(command)) : command;

@@ -3,6 +3,7 @@ package io.weft.overlay.policy;
 import static io.weft.vxlan.desired.PolicyDirection.EGRESS;
 import static io.weft.vxlan.desired.PolicyDirection.INGRESS;
 
+import io.weft.collect.Cancellation;
 import io.weft.overlay.policy.PolicyPath.Filter;
 import io.weft.overlay.policy.PolicyPath.Limit;
 import io.weft.overlay.policy.PolicyPath.Rules;
@@ -78,6 +79,7 @@ public final class PolicyEvaluator {
    * host.
    */
   public PolicyPath path(Party from, Party to) {
+    Cancellation.check();
     EndpointRecord source = from.selectable();
     EndpointRecord target = to.selectable();
     if (source != null && target != null) {

@@ -1,5 +1,6 @@
 package io.weft.node.resource.flows;
 
+import io.weft.collect.Cancellation;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.view.SuggestionView;
@@ -169,6 +170,7 @@ final class PolicySuggester {
   }
 
   private void allow(WorkloadFlowView flow) {
+    Cancellation.check();
     String what = "%s -> %s %s".formatted(flow.from().name(), flow.to().name(), flow.port());
     if (flow.published() != null) {
       if (!flow.port().startsWith("ip/")) {

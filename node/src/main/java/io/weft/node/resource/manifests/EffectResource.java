@@ -32,7 +32,8 @@ public record EffectResource(CoreClient calls) {
       value = "POST /v1/effects",
       summary = "Count the endpoints that policies, services, DNS records and identities match",
       description =
-          "Changes nothing. Waits up to 3 s if a selector may match labels that are not published yet.")
+          "Changes nothing. Waits up to 3 s if a selector may match labels that are not published yet.",
+      cancellable = true)
   public EffectsView reportEffects(EffectsRequest request) {
     if (request.resources() == null) {
       throw new ApiException(ErrorKind.USAGE, "the key 'resources' is missing");

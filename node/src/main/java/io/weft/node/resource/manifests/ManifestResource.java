@@ -1,5 +1,6 @@
 package io.weft.node.resource.manifests;
 
+import io.weft.collect.Cancellation;
 import io.weft.gossip.MemberState;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -70,6 +71,7 @@ public final class ManifestResource {
       value = "POST /v1/manifests",
       summary = "Apply manifests, or compare them with the cluster",
       description = "Idempotent. Every change is validated before the first is made.",
+      cancellable = true,
       exactBody = true)
   public ApplyView applyManifests(ApplyRequest request) {
     String owner = Objects.requireNonNullElse(request.owner(), "default");
@@ -103,7 +105,8 @@ public final class ManifestResource {
             .toList(),
         policy -> manifest.prefix(ResourceId.of(policy)));
     if (!Boolean.TRUE.equals(request.dryRun())) {
-      submit(commands);
+      Cancellation.check();
+      Cancellation.run(Cancellation.NEVER, () -> submit(commands)); // all batches, or none
       differences.stream()
           .filter(d -> d.changes(NetworkSetting.KIND))
           .forEach(d -> networks.afterKindChange(d.id().name()));

@@ -192,6 +192,7 @@ public final class PolicyResource {
       value = "POST /v1/policies",
       summary = "Create or replace a policy",
       description = "Nulls and duplicate keys are refused.",
+      cancellable = true,
       exactBody = true)
   public CompletableFuture<PolicyView> applyPolicy(PolicyView request) {
     Policy policy = PolicyViews.policy(request);
@@ -210,6 +211,7 @@ public final class PolicyResource {
       value = "POST /v1/policy-batches",
       summary = "Create or replace several policies atomically",
       description = "Takes 16 KiB in the registry's encoding, about 100 policies.",
+      cancellable = true,
       exactBody = true)
   public CompletableFuture<PolicyBatchView> applyPolicies(PolicyBatchView request) {
     PolicyAdmission admission = admission();

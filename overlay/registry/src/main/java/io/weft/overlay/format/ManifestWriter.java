@@ -1,5 +1,6 @@
 package io.weft.overlay.format;
 
+import io.weft.collect.Cancellation;
 import io.weft.overlay.input.Durations;
 import io.weft.overlay.registry.DeclaredRoute;
 import io.weft.overlay.registry.DnsRecordSet;
@@ -46,6 +47,7 @@ public final class ManifestWriter {
 
   /** A resource as YAML; empty for null. */
   public static String item(@Nullable Resource resource) {
+    Cancellation.check();
     ManifestWriter writer = new ManifestWriter();
     switch (resource) {
       case null -> {}

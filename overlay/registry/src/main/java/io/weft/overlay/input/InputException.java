@@ -1,5 +1,6 @@
 package io.weft.overlay.input;
 
+import io.weft.collect.Cancellation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ public final class InputException extends RuntimeException {
   public static <T> void checkAll(List<T> items, Consumer<T> step) {
     List<InputException> errors = new ArrayList<>();
     for (T item : items) {
+      Cancellation.check();
       try {
         step.accept(item);
       } catch (InputException e) {

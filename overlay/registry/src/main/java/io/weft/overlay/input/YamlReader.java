@@ -2,6 +2,7 @@ package io.weft.overlay.input;
 
 import static io.weft.overlay.input.YamlMistakes.invalid;
 
+import io.weft.collect.Cancellation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -105,6 +106,7 @@ final class YamlReader {
   }
 
   private YamlNode node(int depth) {
+    Cancellation.check();
     NodeEvent event = (NodeEvent) parser.getEvent();
     int line = event.getStartMark().getLine() + 1;
     if (++nodes > maxNodes) {
