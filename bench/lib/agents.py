@@ -3,6 +3,7 @@
 WEFT_LAUNCHER names another launcher than this checkout's, such as one that is built already.
 """
 import contextlib
+import ctypes
 import http.client
 import json
 import os
@@ -20,6 +21,7 @@ TIMEOUT_SECONDS = 60
 SMOKE = bool(os.environ.get("BENCH_SMOKE"))  # set by bench/smoke
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 CGROUP_V2 = (CGROUPS / "cgroup.controllers").exists()
+LIBC = ctypes.CDLL(None, use_errno=True)
 
 
 class Agent(http.client.HTTPConnection):
@@ -79,6 +81,11 @@ def attach_all(sockets, name=LAB):
 
 def namespace(host, name=LAB):
     return f"{name}-e{host}"
+
+
+def cpu_seconds(pid: int) -> float:
+    clock = ctypes.c_int()
+    return 0 if LIBC.clock_getcpuclockid(pid, ctypes.byref(clock)) else time.clock_gettime(clock.value)
 
 
 def stat(task: pathlib.Path) -> tuple[str, float]:
