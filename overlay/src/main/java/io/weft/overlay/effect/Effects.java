@@ -1,5 +1,7 @@
 package io.weft.overlay.effect;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Multimap;
 import io.weft.collect.Cancellation;
 import io.weft.overlay.dns.Zone;
 import io.weft.overlay.format.Resource;
@@ -7,7 +9,6 @@ import io.weft.overlay.input.Nearest;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.LabelSelector;
-import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyPeer;
 import io.weft.overlay.registry.ResourceId;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,12 @@ public final class Effects {
   private static final int MAX_HINTS = 100;
 
   private final Surroundings cluster;
-  private final List<Resource> resources;
+  private final Multimap<String, EndpointRecord> endpoints;
+
+  /** By network: the stored services and DNS records, and the written resources. */
+  private final Multimap<String, Resource> declared = LinkedListMultimap.create();
+
+  private final Set<String> networks = new LinkedHashSet<>();
   private final boolean spread;
   private final Map<String, Names> names = new LinkedHashMap<>();
   private final Map<Map.Entry<String, Boolean>, Census> censuses = new LinkedHashMap<>();
@@ -46,9 +51,15 @@ public final class Effects {
   private final List<String> warnings = new ArrayList<>();
 
   private Effects(List<Resource> resources, Surroundings cluster, boolean spread) {
-    this.resources = resources;
+
     this.cluster = cluster;
     this.spread = spread;
+    endpoints = cluster.endpointsByNetwork();
+    cluster.services().forEach(s -> declared.put(s.network(), Resource.OfService.of(s)));
+    cluster.dns().forEach(set -> declared.put(set.network(), new Resource.OfDns(set)));
+    resources.forEach(resource -> declared.put(resource.network(), resource));
+    cluster.networks().forEach(network -> networks.add(network.name()));
+    networks.addAll(declared.keySet());
   }
 
   /**
@@ -159,10 +170,10 @@ public final class Effects {
 
   private void target(DnsRecordSet set, String target) {
     String network =
-        Stream.concat(
-                cluster.networks().stream().map(Network::name),
-                resources.stream().map(Resource::network))
-            .filter(name -> Zone.isInDomain(target) && !Names.relative(target, name).equals(target))
+        Names.parents(target)
+            .filter(_ -> Zone.isInDomain(target))
+            .map(parent -> parent.replaceFirst("\\." + Zone.DOMAIN + "$", ""))
+            .filter(networks::contains)
             .findFirst()
             .orElse(set.network());
     String name = Names.relative(target, network);
@@ -186,14 +197,8 @@ public final class Effects {
         network,
         _ -> {
           Names known = new Names();
-          cluster.forEachEndpoint(network, known::add);
-          Stream.of(
-                  cluster.services().stream().map(Resource.OfService::of),
-                  cluster.dns().stream().map(Resource.OfDns::new),
-                  resources.stream())
-              .<Resource>flatMap(each -> each)
-              .filter(resource -> resource.network().equals(network))
-              .forEach(known::declare);
+          endpoints.get(network).forEach(known::add);
+          declared.get(network).forEach(known::declare);
           return known;
         });
   }
@@ -240,13 +245,9 @@ public final class Effects {
         Map.entry(network, withGateways),
         _ -> {
           Census census = new Census(network);
-          cluster.forEachEndpoint(
-              network,
-              endpoint -> {
-                if (withGateways || endpoint.gateway() == null) {
-                  census.add(endpoint);
-                }
-              });
+          endpoints.get(network).stream()
+              .filter(endpoint -> withGateways || endpoint.gateway() == null)
+              .forEach(census::add);
           return census;
         });
   }

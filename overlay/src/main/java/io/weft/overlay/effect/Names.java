@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The names of one network, relative to {@code NETWORK.weft}, that a record can point to. */
@@ -49,8 +50,7 @@ final class Names {
   }
 
   boolean isDeclared(String name) {
-    return declared.contains(name)
-        || declared.subSet("*.", "*/").stream().anyMatch(wildcard -> covers(wildcard, name));
+    return declared.contains(name) || parents(name).anyMatch(p -> declared.contains("*." + p));
   }
 
   /** The number of endpoints with this name, or with one that this wildcard covers. */
@@ -60,7 +60,7 @@ final class Names {
     }
     return (int)
         endpoints.entrySet().stream()
-            .filter(named -> covers(name, named.getKey()))
+            .filter(named -> named.getKey().endsWith(name.substring(1)))
             .flatMap(named -> named.getValue().stream().map(EndpointRecord::id))
             .distinct()
             .count();
@@ -72,6 +72,13 @@ final class Names {
     return all;
   }
 
+  /** The domains above a name, longest first. */
+  static Stream<String> parents(String name) {
+    return IntStream.range(0, name.length())
+        .filter(i -> name.charAt(i) == '.')
+        .mapToObj(i -> name.substring(i + 1));
+  }
+
   /** A target relative to a network, or else unchanged. */
   static String relative(String target, String network) {
     String name = network.toLowerCase(Locale.ROOT);
@@ -80,9 +87,5 @@ final class Names {
         .findFirst()
         .map(suffix -> target.substring(0, target.length() - suffix.length()))
         .orElse(target);
-  }
-
-  private static boolean covers(String wildcard, String name) {
-    return name.endsWith(wildcard.substring(1));
   }
 }

@@ -1,5 +1,8 @@
 package io.weft.overlay.effect;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.DnsRecordSet;
@@ -11,7 +14,7 @@ import io.weft.overlay.registry.WorkloadIdentity;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /**
  * An immutable copy of what a write meets, cheap enough to take on the control thread.
@@ -38,16 +41,16 @@ public record Surroundings(
         complete);
   }
 
-  /** Visits a network's endpoints. */
-  void forEachEndpoint(String network, Consumer<EndpointRecord> visitor) {
-    for (Network known : networks) {
-      if (known.name().equals(network)) {
-        for (var ofHost : endpoints.byHost().values()) {
-          ofHost.values().stream()
-              .filter(endpoint -> endpoint.networkId().equals(known.id()))
-              .forEach(visitor);
-        }
+  /** The endpoints by the name of their network. */
+  Multimap<String, EndpointRecord> endpointsByNetwork() {
+    Map<String, Network> byId = Maps.uniqueIndex(networks, Network::id);
+    Multimap<String, EndpointRecord> found = LinkedListMultimap.create();
+    for (var ofHost : endpoints.byHost().values()) {
+      for (EndpointRecord endpoint : ofHost.values()) {
+        Optional.ofNullable(byId.get(endpoint.networkId()))
+            .ifPresent(network -> found.put(network.name(), endpoint));
       }
     }
+    return found;
   }
 }

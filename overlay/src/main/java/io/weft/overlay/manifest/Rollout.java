@@ -1,5 +1,7 @@
 package io.weft.overlay.manifest;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Multimap;
 import io.weft.collect.Cancellation;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.format.ManifestException;
@@ -99,11 +101,10 @@ public final class Rollout {
       List<Difference> differences,
       UnaryOperator<CreateNetwork> complete) {
     Rollout rollout = new Rollout(copy, owner);
-    List<ServiceSpec> published =
-        differences.stream()
-            .flatMap(d -> specOf(d.after()).stream())
-            .filter(ServiceSpec::publishes)
-            .toList();
+    Multimap<Integer, ServiceSpec> published = LinkedListMultimap.create();
+    differences.stream()
+        .flatMap(d -> specOf(d.after()).stream())
+        .forEach(spec -> spec.hostPorts().forEach(port -> published.put(port, spec)));
     differences.stream()
         .filter(d -> d.before() == null)
         .forEach(d -> rollout.noteSubnet(d.after()));
@@ -127,12 +128,14 @@ public final class Rollout {
   }
 
   /** Lets services exchange their host ports. */
-  private void releasePorts(Difference difference, List<ServiceSpec> published) {
+  private void releasePorts(Difference difference, Multimap<Integer, ServiceSpec> published) {
     ServiceSpec old = specOf(difference.before()).orElse(null);
     ServiceSpec next = specOf(difference.after()).orElse(null);
     if (old != null
         && next != null
-        && published.stream().anyMatch(other -> !other.equals(next) && other.sharesHostPort(old))) {
+        && old.hostPorts().stream()
+            .flatMap(port -> published.get(port).stream())
+            .anyMatch(other -> !other.equals(next) && other.sharesHostPort(old))) {
       add(
           Phase.RELEASE,
           difference.id(),

@@ -1,5 +1,6 @@
 package io.weft.node.resource.manifests;
 
+import com.google.common.base.Suppliers;
 import io.weft.collect.Cancellation;
 import io.weft.gossip.MemberState;
 import io.weft.node.api.ApiException;
@@ -40,6 +41,7 @@ import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryCommand;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -151,6 +153,7 @@ public final class ManifestResource {
   }
 
   private List<RegistryCommand> plan(String owner, List<Difference> differences) {
+    List<CreateService> services = new ArrayList<>();
     for (Difference difference : differences) {
       if (difference.after() == null && difference.before() instanceof Resource.OfNetwork) {
         try {
@@ -168,22 +171,24 @@ public final class ManifestResource {
           throw new ManifestException(difference.id(), "kind cannot change: " + e.line());
         }
       } else if (difference.after() instanceof Resource.OfService(CreateService service)) {
-        new PortConflicts(calls).requireFree(service.name(), service.network(), service.spec());
+        services.add(service);
       }
     }
+    new PortConflicts(calls).requireFree(services);
     RegistryState copy = copyOfRegistry();
     List<InetAddress> hosts =
         calls.members().stream()
             .filter(member -> member.state() != MemberState.LEFT)
             .map(member -> member.address().ip())
             .toList();
+    var routes = Suppliers.memoize(networks::hostRoutes);
     return Rollout.plan(
         copy,
         owner,
         differences,
         create -> {
           try {
-            return HostAddresses.avoid(networks.prepare(create, copy), hosts);
+            return HostAddresses.avoid(networks.prepare(create, copy, routes), hosts);
           } catch (ApiException e) {
             throw new ManifestException(ResourceId.network(create.name()), e.line());
           }

@@ -56,17 +56,14 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
                 resource -> resource instanceof Resource.OfPolicy(Policy policy) && policy.audit())
             .map(Resource::network)
             .collect(Collectors.toSet());
+    Set<String> optedOut = new HashSet<>();
     for (Difference difference : differences) {
       if (difference.changes(NetworkSetting.DOCKER_INTERFACES)) {
         warnings.add(
             difference.id() + ": docker-interfaces applies to each container when it next starts");
       }
       if (difference.after() instanceof Resource.OfNetwork network && !network.optsIn()) {
-        labelServices(network.network())
-            .forEach(
-                id ->
-                    warnings.add(
-                        id + " comes from labels, so turning label-services off removes it"));
+        optedOut.add(network.network());
       } else if (difference.after() == null
           && difference.before() instanceof Resource.OfPolicy(Policy old)
           && !old.audit()
@@ -77,6 +74,10 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
                 + " lifts its enforcement; an audited policy denies nothing");
       }
     }
+    labelServices(optedOut)
+        .forEach(
+            id ->
+                warnings.add(id + " comes from labels, so turning label-services off removes it"));
     warnUnpruned(owner, warnings);
     warnUnmanaged(unmanaged, warnings);
     return warnings;
@@ -128,9 +129,9 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
     }
   }
 
-  private Stream<ResourceId> labelServices(String network) {
+  private Stream<ResourceId> labelServices(Set<String> networks) {
     return cluster.services().stream()
-        .filter(service -> service.network().equals(network))
+        .filter(service -> networks.contains(service.network()))
         .map(service -> ResourceId.service(service.name()))
         .filter(id -> ResourceId.LABELS.equals(cluster.owners().get(id)));
   }

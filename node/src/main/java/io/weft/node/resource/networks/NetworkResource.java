@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Serves networks. */
@@ -81,7 +82,7 @@ public final class NetworkResource {
                         request.ingressBandwidth(),
                         request.egressBandwidth())));
     return calls
-        .submit(prepare(command, null))
+        .submit(prepare(command, null, this::hostRoutes))
         .thenApply(NetworkResource::networkOf)
         .thenCompose(created -> mirrored(view(created, tunnelMtu(created))));
   }
@@ -92,7 +93,9 @@ public final class NetworkResource {
    * @param planned the registry as it will be by then; null for the current one
    */
   public NetworkCommands.CreateNetwork prepare(
-      NetworkCommands.CreateNetwork request, @Nullable RegistryView planned) {
+      NetworkCommands.CreateNetwork request,
+      @Nullable RegistryView planned,
+      Supplier<List<IpPrefix>> hostRoutes) {
     if (TemporaryNetwork.matches(request.name())) {
       throw new ApiException(
           ErrorKind.USAGE, "this name is reserved for 'weft verify'; choose another");
@@ -108,8 +111,7 @@ public final class NetworkResource {
     if (request.subnet() != null) {
       return request;
     }
-    List<IpPrefix> routes = new ArrayList<>(HostNetwork.routes());
-    calls.members().forEach(member -> routes.add(IpPrefix.host(member.address().ip())));
+    List<IpPrefix> routes = hostRoutes.get();
     if (planned != null) {
       return SubnetChoice.complete(request, planned, routes);
     }
@@ -117,6 +119,12 @@ public final class NetworkResource {
       var _ = calls.confirm(); // the choice depends on the existing networks
     }
     return calls.registry(registry -> SubnetChoice.complete(request, registry, routes));
+  }
+
+  public List<IpPrefix> hostRoutes() {
+    List<IpPrefix> routes = new ArrayList<>(HostNetwork.routes());
+    calls.members().forEach(member -> routes.add(IpPrefix.host(member.address().ip())));
+    return routes;
   }
 
   private CompletableFuture<NetworkView> mirrored(NetworkView network) {

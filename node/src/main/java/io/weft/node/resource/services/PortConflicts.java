@@ -2,6 +2,7 @@ package io.weft.node.resource.services;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.TreeMultimap;
 import io.weft.gossip.MemberState;
 import io.weft.hostnet.service.Listener;
 import io.weft.linux.ip.IpAddress;
@@ -19,10 +20,13 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.ServicePort;
 import io.weft.overlay.registry.ServiceSpec;
+import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.security.identity.NodeId;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -33,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the published ports on which a program or container listens. */
 public record PortConflicts(CoreClient calls) {
   private static final int MAX_CALLS = 32;
+  private static final int MAX_PORTS_PER_CALL = 1_000;
   private static final int TIMEOUT_SECONDS = 5;
 
   /** Starts responding to peers. A request has one port a line, and so has its response. */
@@ -69,15 +74,14 @@ public record PortConflicts(CoreClient calls) {
   }
 
   /** Throws if a host that responds has a listener on a port that no service publishes yet. */
-  public void requireFree(String service, String network, @Nullable ServiceSpec spec) {
-    if (spec == null || !spec.publishes()) {
-      return;
-    }
+  public void requireFree(List<CreateService> services) {
     Set<Listener> published =
         calls.registry(RegistryView::services).stream()
             .flatMap(known -> ports(known.spec()))
             .collect(Collectors.toSet());
-    List<Listener> added = ports(spec).filter(port -> !published.contains(port)).toList();
+    Map<Listener, CreateService> added = new LinkedHashMap<>();
+    services.forEach(service -> ports(service.spec()).forEach(port -> added.put(port, service)));
+    added.keySet().removeIf(published::contains);
     if (added.isEmpty()) {
       return;
     }
@@ -88,24 +92,35 @@ public record PortConflicts(CoreClient calls) {
             .filter(member -> askPeers && member.state() == MemberState.ALIVE)
             .map(member -> member.id())
             .collect(Collectors.toSet());
-    List<String> conflicts =
-        calls.registry(RegistryView::hosts).stream()
-            .filter(host -> host.id().equals(self) || alive.contains(host.id()))
-            .filter(host -> host.grant().scope().allowsNetwork(network))
-            .gather(Gatherers.mapConcurrent(MAX_CALLS, host -> conflicts(host, self, added)))
-            .flatMap(List::stream)
-            .sorted()
-            .toList();
+    TreeMultimap<String, String> conflicts = TreeMultimap.create();
+    calls.registry(RegistryView::hosts).stream()
+        .filter(host -> host.id().equals(self) || alive.contains(host.id()))
+        .gather(Gatherers.mapConcurrent(MAX_CALLS, host -> conflicts(host, self, added)))
+        .flatMap(List::stream)
+        .forEach(conflict -> conflicts.put(conflict.getKey(), conflict.getValue()));
     if (!conflicts.isEmpty()) {
+      var first = conflicts.asMap().firstEntry();
       throw new ApiException(
           ErrorKind.REFUSED,
           "service '%s' cannot publish a port on which a program listens: %s; choose another port, or stop the program ('ss -lntup' shows it)"
-              .formatted(service, String.join(", ", conflicts)));
+              .formatted(first.getKey(), String.join(", ", first.getValue())));
     }
   }
 
-  private List<String> conflicts(Host host, NodeId self, List<Listener> ports) {
-    byte[] request = encode(ports.stream());
+  /** Each of the host's conflicts, by the name of its service. */
+  private List<Map.Entry<String, String>> conflicts(
+      Host host, NodeId self, Map<Listener, CreateService> added) {
+    return added.entrySet().stream()
+        .filter(port -> host.grant().scope().allowsNetwork(port.getValue().network()))
+        .gather(Gatherers.windowFixed(MAX_PORTS_PER_CALL))
+        .flatMap(ports -> taken(host, self, ports))
+        .map(p -> Map.entry(p.getValue().name(), p.getKey() + " on host " + host.name()))
+        .toList();
+  }
+
+  private <T> Stream<Map.Entry<Listener, T>> taken(
+      Host host, NodeId self, List<Map.Entry<Listener, T>> ports) {
+    byte[] request = encode(ports.stream().map(Map.Entry::getKey));
     byte[] response =
         host.id().equals(self)
             ? serve(request)
@@ -115,10 +130,7 @@ public record PortConflicts(CoreClient calls) {
                 .exceptionally(_ -> new byte[0])
                 .join();
     List<String> taken = new String(response, UTF_8).lines().toList();
-    return ports.stream()
-        .filter(port -> taken.contains(port.toString()))
-        .map(port -> port + " on host " + host.name())
-        .toList();
+    return ports.stream().filter(port -> taken.contains(port.getKey().toString()));
   }
 
   private static byte[] serve(byte[] request) {

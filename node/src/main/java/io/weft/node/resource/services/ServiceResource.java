@@ -77,9 +77,9 @@ public final class ServiceResource {
       throw new ApiException(ErrorKind.USAGE, "ip: " + e.getMessage(), e);
     }
     ServiceSpec spec = request.balancer() == null ? null : ServiceViews.spec(request.balancer());
-    new PortConflicts(calls).requireFree(request.name(), request.network(), spec);
     var command =
         new ServiceCommands.CreateService(request.name(), request.network(), wanted, spec);
+    new PortConflicts(calls).requireFree(List.of(command));
     return view(
         spec == null
             ? calls.submit(command)
@@ -103,7 +103,8 @@ public final class ServiceResource {
           ErrorKind.REFUSED, id + " is not load-balanced; remove it, and create it with --select");
     }
     ServiceSpec spec = ServiceViews.updated(old.balancing(), request);
-    new PortConflicts(calls).requireFree(name, old.network(), spec);
+    new PortConflicts(calls)
+        .requireFree(List.of(new ServiceCommands.CreateService(name, old.network(), null, spec)));
     return view(calls.submit(new ServiceCommands.UpdateService(name, spec)));
   }
 

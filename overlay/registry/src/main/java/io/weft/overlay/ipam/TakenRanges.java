@@ -50,6 +50,12 @@ public final class TakenRanges {
     }
   }
 
+  /** The last (1) or first (-1) address of the range around a used address. */
+  public IpAddress edge(IpAddress used, int direction) {
+    Map.Entry<IpAddress, IpAddress> range = ranges.floorEntry(used);
+    return direction > 0 ? range.getValue() : range.getKey();
+  }
+
   /** Whether nothing is taken. */
   public boolean isEmpty() {
     return ranges.isEmpty();

@@ -91,9 +91,9 @@ public record DnsRecordSet(String network, String name, Type type, List<String> 
     values = (type == Type.FORWARD ? canonical : canonical.sorted()).toList();
   }
 
-  /** One network's sets, found without visiting the others. */
-  public static List<DnsRecordSet> of(PersistentMap<ResourceId, DnsRecordSet> all, String network) {
-    return List.copyOf(all.range(key(network + "/"), key(network + "/~")).values());
+  /** The sets of NETWORK or of NETWORK/NAME, found without visiting the others. */
+  public static List<DnsRecordSet> of(PersistentMap<ResourceId, DnsRecordSet> all, String scope) {
+    return List.copyOf(all.range(key(scope + "/"), key(scope + "/~")).values());
   }
 
   private static ResourceId key(String text) {

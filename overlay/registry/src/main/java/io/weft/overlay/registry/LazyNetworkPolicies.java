@@ -12,7 +12,7 @@ final class LazyNetworkPolicies {
       new LazyNetworkPolicies(
           PersistentMap.empty(), 0, PersistentMap.empty(), NetworkPolicies.NONE);
 
-  private final PersistentMap<String, StoredPolicy> byId;
+  final PersistentMap<String, StoredPolicy> byId;
   private final int enforced;
 
   /** The policies that {@link #index} holds: an earlier version, until the first use. */

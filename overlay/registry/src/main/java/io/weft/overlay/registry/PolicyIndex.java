@@ -122,6 +122,10 @@ public final class PolicyIndex {
     return byNetwork.keySet();
   }
 
+  public Set<String> idsIn(String network) {
+    return lazy(network).byId.keySet();
+  }
+
   public NetworkPolicies in(String network) {
     return lazy(network).get();
   }

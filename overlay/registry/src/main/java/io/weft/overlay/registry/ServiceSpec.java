@@ -111,17 +111,14 @@ public record ServiceSpec(
     return ports.stream().anyMatch(port -> !port.published().isEmpty());
   }
 
-  /**
-   * Whether the service publishes this host port. It avoids streams, because a batch calls it for
-   * every pair of services.
-   */
+  /** The numbers of the published ports. */
+  public List<Integer> hostPorts() {
+    return ports.stream().flatMap(port -> port.published().stream()).map(HostPort::port).toList();
+  }
+
+  /** Whether the service publishes this host port. */
   public boolean occupies(PortRange.Protocol protocol, HostPort host) {
-    for (ServicePort port : ports) {
-      if (port.occupies(protocol, host)) {
-        return true;
-      }
-    }
-    return false;
+    return ports.stream().anyMatch(port -> port.occupies(protocol, host));
   }
 
   public boolean sharesHostPort(ServiceSpec other) {

@@ -199,6 +199,20 @@ class DnsRecordsTest {
         .contains("a -> b.blue, b -> c.blue.weft, c -> a");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lb.corp, A, lb.corp",
+    "lb, A, lb.blue",
+    "*.eu.corp, A, lb.eu.corp",
+    "eu.corp, FORWARD, lb.eu.corp"
+  })
+  void noRemovalMayUncoverALoop(String name, DnsRecordSet.Type type, String target) {
+    Commands newer = cluster(6);
+    newer.done(add(name, type, "192.0.2.1"));
+    newer.done(add(target.endsWith("corp") ? "*.corp" : "*.blue", DnsRecordSet.Type.CNAME, target));
+    assertThat(newer.refused(remove(name, type)).message()).contains("loop");
+  }
+
   @Test
   void aLoopFromAnOlderLevelBlocksNoOtherChange() throws Exception {
     log.done(add("*.corp", DnsRecordSet.Type.CNAME, "lb.corp"));

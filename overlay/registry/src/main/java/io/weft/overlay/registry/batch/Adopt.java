@@ -55,9 +55,10 @@ public record Adopt(ResourceId id, String owner) implements RegistryCommand {
   private boolean exists(RegistryData data) {
     return switch (id.kind()) {
       case NETWORK -> data.networks.named(id.name()) != null;
-      case SERVICE -> data.services.containsKey(id.name());
+
       case ROUTE -> data.routes.containsKey(id);
       case DNS -> data.dns.containsKey(id);
+      case SERVICE -> data.services.containsKey(id.name());
       case IDENTITY -> data.identities.containsKey(id.name());
       case POLICY -> {
         String[] parts = id.name().split("/", 2);

@@ -8,11 +8,12 @@ import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.state.RegistryData;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the CNAME records of a network that lead back to themselves, as the resolver would. */
@@ -20,18 +21,11 @@ public final class AliasLoops {
   private static final String LOOP = "CNAME records would loop";
 
   private final String network;
-  private final Map<String, DnsRecordSet> owners = new TreeMap<>();
-  private final Set<String> zones = new TreeSet<>();
+  private final PersistentMap<ResourceId, DnsRecordSet> all;
 
   private AliasLoops(PersistentMap<ResourceId, DnsRecordSet> all, String network) {
+    this.all = all;
     this.network = network;
-    for (DnsRecordSet set : DnsRecordSet.of(all, network)) {
-      if (set.type() == DnsRecordSet.Type.FORWARD) {
-        zones.add(set.name());
-      } else if (set.type().isRecord()) {
-        owners.put(set.name(), set);
-      }
-    }
   }
 
   /**
@@ -43,23 +37,31 @@ public final class AliasLoops {
     if (!Capability.DNS_TYPES.availableAt(data.featureLevel)) {
       return null;
     }
-    Set<String> networks = new TreeSet<>();
+    Set<ResourceId> visited = new TreeSet<>();
     for (ChangeDns change : changes) {
-      if (change.action() == ChangeDns.Action.REMOVE
-          || change.records().type() == DnsRecordSet.Type.CNAME) {
-        networks.add(change.records().network());
-      }
-    }
-    for (String network : networks) {
-      var old = new AliasLoops(before, network).loops();
-      for (List<DnsRecordSet> loop : new AliasLoops(data.dns, network).loops()) {
-        if (old.stream()
-            .noneMatch(known -> known.contains(loop.getFirst()) && known.containsAll(loop))) {
+      var now = new AliasLoops(data.dns, change.records().network());
+      for (DnsRecordSet start : now.newlyReached(change)) {
+        List<DnsRecordSet> loop = now.loopFrom(start, visited);
+        if (!loop.isEmpty()
+            && !new AliasLoops(before, now.network)
+                .loopFrom(loop.getFirst(), new TreeSet<>())
+                .containsAll(loop)) {
           return new Refused(RefusalCode.INVALID, describe(loop));
         }
       }
     }
     return null;
+  }
+
+  /** A new loop passes through a changed CNAME, or through a record that a removal uncovers. */
+  private List<DnsRecordSet> newlyReached(ChangeDns change) {
+    String name = change.records().name();
+    if (change.action() != ChangeDns.Action.REMOVE) {
+      return named(name).filter(set -> set.type() == change.records().type()).toList();
+    }
+    return Stream.concat(suffixes().stream().map(name::concat), Stream.of("*." + name))
+        .flatMap(uncovered -> Stream.ofNullable(match(uncovered)))
+        .toList();
   }
 
   public static boolean isLoop(Refused refused) {
@@ -80,21 +82,21 @@ public final class AliasLoops {
     return "%s (%s); %s".formatted(LOOP, String.join(", ", steps), remedy);
   }
 
-  private List<List<DnsRecordSet>> loops() {
-    List<List<DnsRecordSet>> loops = new ArrayList<>();
-    Set<String> visited = new TreeSet<>();
-    for (DnsRecordSet start : owners.values()) {
-      List<DnsRecordSet> path = new ArrayList<>();
-      DnsRecordSet at = start;
-      while (at != null && at.type() == DnsRecordSet.Type.CNAME && visited.add(at.name())) {
-        path.add(at);
-        at = match(at.target());
-      }
-      if (at != null && path.contains(at)) {
-        loops.add(path.subList(path.indexOf(at), path.size()));
-      }
+  /** The loop that a record leads to, from its lowest name; empty if none, or if it was visited. */
+  private List<DnsRecordSet> loopFrom(DnsRecordSet start, Set<ResourceId> visited) {
+    List<DnsRecordSet> path = new ArrayList<>();
+    DnsRecordSet at = start;
+    while (at != null && at.type() == DnsRecordSet.Type.CNAME && visited.add(at.id())) {
+      path.add(at);
+      at = match(at.target());
     }
-    return loops;
+    if (at == null || !path.contains(at)) {
+      return List.of();
+    }
+    List<DnsRecordSet> loop = path.subList(path.indexOf(at), path.size());
+    Collections.rotate(
+        loop, -loop.indexOf(Collections.min(loop, Comparator.comparing(DnsRecordSet::name))));
+    return loop;
   }
 
   /** The longest match among records and wildcards; null if there is none or a zone is longer. */
@@ -103,7 +105,7 @@ public final class AliasLoops {
     String domain = name;
     while (found == null
         && domain.contains(".")
-        && !zones.contains(domain)
+        && named(domain).noneMatch(set -> set.type() == DnsRecordSet.Type.FORWARD)
         && !domain.equals(network + ".weft")) {
       domain = domain.substring(domain.indexOf('.') + 1);
       found = owner("*." + domain);
@@ -112,15 +114,20 @@ public final class AliasLoops {
   }
 
   private @Nullable DnsRecordSet owner(String name) {
-    for (String suffix : List.of("", "." + network, "." + network + ".weft")) {
-      DnsRecordSet set =
-          name.endsWith(suffix)
-              ? owners.get(name.substring(0, name.length() - suffix.length()))
-              : null;
-      if (set != null) {
-        return set;
-      }
-    }
-    return null;
+    return suffixes().stream()
+        .filter(name::endsWith)
+        .flatMap(suffix -> named(name.substring(0, name.length() - suffix.length())))
+        .filter(set -> set.type().isRecord())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private List<String> suffixes() {
+    return List.of("", "." + network, "." + network + ".weft");
+  }
+
+  private Stream<DnsRecordSet> named(String name) {
+    return DnsRecordSet.of(all, network + "/" + name).stream()
+        .filter(set -> set.name().equals(name));
   }
 }

@@ -278,7 +278,7 @@ public final class LeaseRules {
 
   /** Why a host cannot lease this address, or null. */
   static @Nullable Refused checkLeasable(RegistryData data, Network network, IpAddress address) {
-    return Service.virtualAddresses(data.services.values(), network).stream()
+    return Service.virtualAddresses(data.servicesByNetwork.get(network.name()), network).stream()
             .anyMatch(range -> range.contains(address))
         ? new Refused(
             RefusalCode.CONFLICT,

@@ -57,7 +57,7 @@ final class RangeRules {
   static Optional<IpPrefix> largestFree(
       RegistryData data, Network network, IpPrefix subnet, List<IpPrefix> avoid) {
     List<IpPrefix> skipped = new ArrayList<>(avoid);
-    skipped.addAll(Service.virtualAddresses(data.services.values(), network));
+    skipped.addAll(Service.virtualAddresses(data.servicesByNetwork.get(network.name()), network));
     skipped.addAll(network.reservedRanges());
     IpPrefix pool = network.ranges().within(subnet);
     int bits = subnet.ip().bits();
@@ -80,7 +80,8 @@ final class RangeRules {
   /** The largest free part of its host block that contains this unleased, unreserved address. */
   static IpPrefix freeAround(RegistryData data, Network network, IpAddress address) {
     IpPrefix range = network.leasedWith(address);
-    List<IpPrefix> virtual = Service.virtualAddresses(data.services.values(), network);
+    List<IpPrefix> virtual =
+        Service.virtualAddresses(data.servicesByNetwork.get(network.name()), network);
     while (!isFree(data, network, range) || virtual.stream().anyMatch(range::overlaps)) {
       range = IpPrefix.around(address, range.length() + 1);
     }

@@ -37,7 +37,7 @@ final class WorkerQuota {
             host, "service '%s' is outside its scope".formatted(service.name()), "--endpoint-name");
       }
     }
-    if (Service.virtualAddresses(data.services.values(), network).stream()
+    if (Service.virtualAddresses(data.servicesByNetwork.get(network.name()), network).stream()
         .anyMatch(range::overlaps)) {
       return new Refused(RefusalCode.FORBIDDEN, range + " is kept for load-balanced services");
     }

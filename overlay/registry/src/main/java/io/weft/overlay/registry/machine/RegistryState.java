@@ -334,7 +334,7 @@ public final class RegistryState implements RegistryView {
 
   @Override
   public List<Service> services() {
-    return List.copyOf(data.services.values());
+    return data.services.values().stream().toList();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.weft.overlay.registry.machine;
 
+import io.weft.collect.PersistentMap;
 import io.weft.overlay.registry.CommandResult.Refused;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
@@ -22,7 +23,6 @@ import io.weft.overlay.registry.state.SnapshotCodec;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,7 +72,7 @@ public final class Restoration {
     data.dns = backup.dns;
     data.owners = backup.owners;
 
-    data.services.clear();
+    data.services = PersistentMap.empty();
     data.recoveryUntilMillis = 0; // lets a service move; the new epoch starts its own quarantine
     servicesOf(backup, false).forEach(this::restoreService);
     // Running containers define these, and could not create them again during the quarantine.
@@ -171,7 +171,7 @@ public final class Restoration {
   /** A service moves if a host has leased its address since, which may be in use (INV-IPAM-1). */
   private void restoreService(Service service) {
     if (!service.isBalanced() || isFree(service)) {
-      data.services.put(service.name(), service);
+      data.services = data.services.with(service.name(), service);
     } else if (new CreateService(service.name(), service.network(), null, service.spec())
             .apply(data)
         instanceof Refused) {
@@ -181,13 +181,14 @@ public final class Restoration {
 
   private boolean isFree(Service service) {
     String network = Objects.requireNonNull(data.networks.named(service.network())).id();
-    return service.addresses().stream().allMatch(ip -> data.leases.at(network, ip).isEmpty())
-        && data.services.values().stream()
-            .noneMatch(
-                other ->
-                    !Collections.disjoint(other.addresses(), service.addresses())
-                        || (other.isBalanced()
-                            && other.balancing().sharesHostPort(service.balancing())));
+    return service.addresses().stream()
+            .allMatch(
+                ip ->
+                    data.leases.at(network, ip).isEmpty()
+                        && data.servicesByAddress.get(ip).isEmpty())
+        && service.balancing().hostPorts().stream()
+            .flatMap(port -> data.servicesByHostPort.get(port).stream())
+            .noneMatch(other -> other.balancing().sharesHostPort(service.balancing()));
   }
 
   /**

@@ -338,9 +338,9 @@ final class NetworkRules {
   }
 
   private static boolean isRouted(RegistryData data, String network) {
-    return data.routes.values().stream().anyMatch(route -> route.network().equals(network))
-        || data.services.values().stream()
-            .anyMatch(s -> s.network().equals(network) && s.spec() != null && s.spec().publishes());
+    return !data.routesByScope.get(network).isEmpty()
+        || data.servicesByNetwork.get(network).stream()
+            .anyMatch(s -> s.spec() != null && s.spec().publishes());
   }
 
   static CommandResult remove(RegistryData data, RemoveNetwork c) {

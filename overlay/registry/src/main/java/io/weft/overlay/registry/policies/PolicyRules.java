@@ -202,10 +202,8 @@ public final class PolicyRules {
   /** Removes a network's policies, so that a later network of the same name starts without any. */
   public static void removeAllOf(RegistryData data, Network network) {
     PolicyIndex next = data.policies;
-    for (StoredPolicy policy : data.policies.byId().values()) {
-      if (policy.network().equals(network.name())) {
-        next = next.without(policy.id());
-      }
+    for (String id : data.policies.idsIn(network.name())) {
+      next = next.without(id);
     }
     commit(data, next);
   }

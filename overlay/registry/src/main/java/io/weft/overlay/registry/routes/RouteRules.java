@@ -71,12 +71,8 @@ public final class RouteRules {
 
   private static Optional<String> conflict(RegistryData data, DeclaredRoute route) {
     List<DeclaredRoute> siblings =
-        data.routes.values().stream()
-            .filter(
-                other ->
-                    other.host().equals(route.host())
-                        && other.network().equals(route.network())
-                        && !other.subnet().equals(route.subnet()))
+        data.routesByScope.get(route.network() + "/" + route.host()).stream()
+            .filter(other -> !other.subnet().equals(route.subnet()))
             .toList();
     if (siblings.size() >= DeclaredRoute.MAX_PER_HOST
         || data.routes.without(route.id()).size() >= RegistryLimits.MAX_ROUTES) {
@@ -98,8 +94,6 @@ public final class RouteRules {
   }
 
   public static void removeAll(RegistryData data, Network network) {
-    data.routes.values().stream()
-        .filter(route -> route.network().equals(network.name()))
-        .forEach(route -> remove(data, route.id()));
+    data.routesByScope.get(network.name()).forEach(route -> remove(data, route.id()));
   }
 }

@@ -22,11 +22,9 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.vxlan.desired.HostPort;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for load-balanced services. No lease ever covers a virtual address (INV-IPAM-1). */
@@ -102,13 +100,10 @@ final class BalancerRules {
       return Refusals.recovering(
           data, "an address that seems free may be in use: try again in %d s");
     }
-    Set<IpAddress> named = LinkedHashSet.newLinkedHashSet(data.services.size());
-    data.services.values().stream()
-        .filter(service -> service.network().equals(network.name()))
-        .forEach(service -> named.addAll(service.addresses()));
-    IpAddress address = c.address() != null ? c.address() : choose(data, network, named);
+
+    IpAddress address = c.address() != null ? c.address() : choose(data, network);
     IpPrefix subnet6 = network.subnet6();
-    IpAddress address6 = subnet6 == null ? null : highestFree(data, network, subnet6, named);
+    IpAddress address6 = subnet6 == null ? null : highestFree(data, network, subnet6);
     if (address == null || (subnet6 != null && address6 == null)) {
       return new Refused(
           RefusalCode.EXHAUSTED,
@@ -120,7 +115,8 @@ final class BalancerRules {
       return Refusals.invalid(
           "%s is not a usable address of %s; choose another".formatted(address, network.subnet()));
     }
-    if (named.contains(address) || data.leases.at(network.id(), address).isPresent()) {
+    if (!data.servicesByAddress.get(address).isEmpty()
+        || data.leases.at(network.id(), address).isPresent()) {
       return new Refused(
           RefusalCode.CONFLICT,
           "%s belongs to a service or is leased to a host; choose another, or omit --ip"
@@ -136,10 +132,8 @@ final class BalancerRules {
     if (host.port() >= FIRST_AGENT_PORT && host.port() <= LAST_AGENT_PORT) {
       return Refusals.invalid("port %d is Weft's own; publish another".formatted(host.port()));
     }
-    for (Service other : data.services.values()) {
-      if (other.isBalanced()
-          && !other.name().equals(name)
-          && other.balancing().occupies(port.protocol(), host)) {
+    for (Service other : data.servicesByHostPort.get(host.port())) {
+      if (!other.name().equals(name) && other.balancing().occupies(port.protocol(), host)) {
         return new Refused(
             RefusalCode.CONFLICT,
             "service '%s' already publishes port %d; choose another"
@@ -149,32 +143,31 @@ final class BalancerRules {
     return null;
   }
 
-  private static @Nullable IpAddress choose(
-      RegistryData data, Network network, Set<IpAddress> named) {
+  private static @Nullable IpAddress choose(RegistryData data, Network network) {
     IpPrefix reserved = network.reserved();
-    IpAddress address =
-        reserved == null ? null : ServiceRules.lowestFree(data, network, reserved, named);
-    return address != null ? address : highestFree(data, network, network.subnet(), named);
+    IpAddress address = reserved == null ? null : ServiceRules.lowestFree(data, network, reserved);
+    return address != null ? address : highestFree(data, network, network.subnet());
   }
 
   /** Finds a free address from the top of the IP range, because hosts lease from the bottom. */
   private static @Nullable IpAddress highestFree(
-      RegistryData data, Network network, IpPrefix subnet, Set<IpAddress> named) {
+      RegistryData data, Network network, IpPrefix subnet) {
     IpAddress above = subnet.last().plus(subnet.isIpv6() ? 1 - ANYCAST_ADDRESSES : 0);
     IpPrefix range = network.ranges().within(subnet);
     if (range.last().compareTo(above) < 0 || range.base().compareTo(above) >= 0) {
       above = range.last().plus(range.last().equals(subnet.last()) ? 0 : 1);
     }
     IpAddress lowest = range.base().plus(range.base().equals(subnet.base()) ? 1 : 0);
-    while (above.compareTo(lowest) > 0) {
-      above = above.plus(-1);
-      if (!named.contains(above) && !network.ranges().isAuxiliary(above)) {
-        Optional<Lease> lease = data.leases.at(network.id(), above);
+    IpAddress next = data.skipServices(above.plus(-1), -1);
+    while (next.compareTo(lowest) >= 0) {
+      if (!network.ranges().isAuxiliary(next)) {
+        Optional<Lease> lease = data.leases.at(network.id(), next);
         if (lease.isEmpty()) {
-          return above;
+          return next;
         }
-        above = lease.get().block().base();
+        next = lease.get().block().base();
       }
+      next = data.skipServices(next.plus(-1), -1);
     }
     return null;
   }

@@ -22,10 +22,9 @@ import io.weft.overlay.registry.services.ServiceCommands.RemoveService;
 import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import io.weft.security.identity.NodeId;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for service addresses: unique, and never released while in use. */
@@ -51,8 +50,7 @@ public final class ServiceRules {
           "network '%s' reserves no addresses for services: create one with 'weft network create --reserve'"
               .formatted(network.name()));
     }
-    TreeMap<IpAddress, String> named = new TreeMap<>(); // subnets do not overlap
-    data.services.values().forEach(service -> named.put(service.address(), service.name()));
+
     IpAddress address = c.address();
     if (address == null && data.isRecovering(network)) {
       return Refusals.recovering(
@@ -60,7 +58,7 @@ public final class ServiceRules {
           "an address that seems free may be in use: specify one with --ip, or wait for %d s");
     }
     if (address == null && reserved != null) {
-      address = lowestFree(data, network, reserved, named.keySet());
+      address = lowestFree(data, network, reserved);
     }
     if (address == null) {
       return new Refused(
@@ -75,11 +73,12 @@ public final class ServiceRules {
     if (bad != null) {
       return bad;
     }
-    if (named.containsKey(address)) {
+    List<Service> named = data.servicesByAddress.get(address); // subnets do not overlap
+    if (!named.isEmpty()) {
       return new Refused(
           RefusalCode.CONFLICT,
           "%s is the address of service '%s'; choose another"
-              .formatted(address, named.get(address)));
+              .formatted(address, named.getLast().name()));
     }
     Service service = new Service(c.name(), network.name(), address);
     put(data, service);
@@ -100,14 +99,14 @@ public final class ServiceRules {
             "the limit of %d services is reached".formatted(data.services.size()));
   }
 
-  static @Nullable IpAddress lowestFree(
-      RegistryData data, Network network, IpPrefix reserved, Set<IpAddress> named) {
-    return LongStream.range(0, reserved.size().longValueExact())
-        .mapToObj(reserved.base()::plus)
+  static @Nullable IpAddress lowestFree(RegistryData data, Network network, IpPrefix reserved) {
+    return Stream.iterate(
+            data.skipServices(reserved.base(), 1),
+            reserved::contains,
+            address -> data.skipServices(address.plus(1), 1))
         .filter(
             address ->
-                !named.contains(address)
-                    && !network.ranges().isAuxiliary(address)
+                !network.ranges().isAuxiliary(address)
                     && ReservedRules.checkRequestable(network, address) == null)
         .filter(address -> data.leases.at(network.id(), address).isEmpty())
         .findFirst()
@@ -134,19 +133,16 @@ public final class ServiceRules {
 
   /** Removes a network's services. */
   public static void removeAll(RegistryData data, Network network) {
-    data.services.values().stream()
-        .filter(service -> service.network().equals(network.name()))
-        .toList()
-        .forEach(service -> drop(data, service));
+    data.servicesByNetwork.get(network.name()).forEach(service -> drop(data, service));
   }
 
   static void put(RegistryData data, Service service) {
-    data.services.put(service.name(), service);
+    data.services = data.services.with(service.name(), service);
     data.changedByName.add(new RegistryChange.ServiceIs(service));
   }
 
   private static void drop(RegistryData data, Service service) {
-    data.services.remove(service.name());
+    data.services = data.services.without(service.name());
     data.disown(ResourceId.service(service.name()));
     data.changedByName.add(new RegistryChange.ServiceGone(service.name()));
   }

@@ -4,6 +4,9 @@ import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import io.weft.collect.BoundedMap;
 import io.weft.collect.PersistentMap;
+import io.weft.linux.ip.IpAddress;
+import io.weft.linux.ip.IpPrefix;
+import io.weft.overlay.ipam.TakenRanges;
 import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.CaRotation;
 import io.weft.overlay.registry.Capability;
@@ -97,7 +100,7 @@ public final class RegistryData {
   public final TreeMap<NodeId, Blob> wrappedCaKeys = new TreeMap<>();
   public CaRotation caRotation = CaRotation.NONE;
   public final Revocations revocations = new Revocations(this);
-  public final TreeMap<String, Service> services = new TreeMap<>();
+  public PersistentMap<String, Service> services = PersistentMap.empty();
   public GossipEpochs gossipEpochs = GossipEpochs.FOUNDED;
   public long tunnelEpoch;
   public final Map<Blob, Blob> cachedResults =
@@ -116,6 +119,18 @@ public final class RegistryData {
 
   public List<WorkloadRoot> workloadRoots = List.of();
 
+  public final GroupIndex<String, String, Service> servicesByNetwork =
+      new GroupIndex<>(() -> services, service -> List.of(service.network()));
+  public final GroupIndex<Integer, String, Service> servicesByHostPort =
+      new GroupIndex<>(() -> services, s -> s.isBalanced() ? s.balancing().hostPorts() : List.of());
+  public final GroupIndex<IpAddress, String, Service> servicesByAddress =
+      new GroupIndex<>(() -> services, Service::addresses);
+  private final TakenRanges serviceAddresses = new TakenRanges();
+
+  /** Each route is in two groups: NETWORK, and NETWORK/HOST. */
+  public final GroupIndex<String, ResourceId, DeclaredRoute> routesByScope =
+      new GroupIndex<>(() -> routes, r -> List.of(r.network(), r.network() + "/" + r.host()));
+
   /** See {@link RegistryView#owners}. */
   public PersistentMap<ResourceId, String> owners = PersistentMap.empty();
 
@@ -127,6 +142,18 @@ public final class RegistryData {
 
   /** The hosts that the current entry changed. */
   private final TreeSet<NodeId> changedHosts = new TreeSet<>();
+
+  public RegistryData() {
+    servicesByAddress.onFilled = ip -> serviceAddresses.take(new IpPrefix(ip, ip.bits()));
+    servicesByAddress.onEmptied = ip -> serviceAddresses.free(new IpPrefix(ip, ip.bits()));
+  }
+
+  /** The nearest address that no service has: this one, or one above (1) or below (-1). */
+  public IpAddress skipServices(IpAddress from, int step) {
+    return servicesByAddress.get(from).isEmpty()
+        ? from
+        : serviceAddresses.edge(from, step).plus(step);
+  }
 
   void removeHost(NodeId id) {
     hostsById.remove(id);

@@ -9,8 +9,6 @@ import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.overlay.registry.WorkloadRoot;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Undoes the current entry's changes to networks, services, policies, routes, DNS records and
@@ -18,7 +16,7 @@ import java.util.TreeMap;
  */
 public final class Savepoint {
   private final RegistryData data;
-  private final Map<String, Service> services;
+  private final PersistentMap<String, Service> services;
   private final PolicyIndex policies;
   private final long policyRevision;
   private final PersistentMap<ResourceId, DeclaredRoute> routes;
@@ -31,7 +29,7 @@ public final class Savepoint {
   /** Must precede the entry's first change. */
   public Savepoint(RegistryData data) {
     this.data = data;
-    services = new TreeMap<>(data.services);
+    services = data.services;
     policies = data.policies;
     policyRevision = data.policyRevision;
     routes = data.routes;
@@ -44,8 +42,7 @@ public final class Savepoint {
 
   public void restore() {
     data.networks.undoChanges();
-    data.services.clear();
-    data.services.putAll(services);
+    data.services = services;
     data.policies = policies;
     data.policyRevision = policyRevision;
     data.routes = routes;

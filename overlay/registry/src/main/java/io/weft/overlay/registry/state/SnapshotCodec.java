@@ -153,7 +153,7 @@ public final class SnapshotCodec {
     data.revocations.decode(snapshot.getRevocations());
     data.caRotation = StateCodec.caRotation(snapshot.getCaRotation());
     for (var proto : snapshot.getServicesList()) {
-      data.services.put(proto.getName(), ServiceCodec.decode(proto));
+      data.services = data.services.with(proto.getName(), ServiceCodec.decode(proto));
     }
     for (var proto : snapshot.getRoutesList()) {
       DeclaredRoute route = RouteCodec.decode(proto);
