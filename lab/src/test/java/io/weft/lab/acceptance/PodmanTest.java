@@ -101,24 +101,24 @@ final class PodmanTest {
     DOCKER.require(Files.exists(Path.of("/usr/lib/podman/aardvark-dns")), "needs aardvark-dns");
     Host host = hosts.host(3);
     configure(host, podman, "netavark", podman5Root());
-    host.sh("weft network create shop --subnet 10.178.0.0/16");
-    host.sh("%1$s network create -d weft shop; %1$s network create back".formatted(podman));
+    host.sh("weft network create market --subnet 10.238.0.0/16");
+    host.sh("%1$s network create -d weft market; %1$s network create back".formatted(podman));
     host.spawn(
         "outside",
         "dnsmasq -d -C /dev/null -R -h -z -a 127.0.0.53 -a 192.0.2.3 --log-queries --local=/#/ --host-record=site.test,192.0.2.254");
     try {
       for (String container :
           List.of(
-              "cart --network shop",
-              "sooner --network shop",
+              "cart --network market",
+              "sooner --network market",
               "store --network back",
               "later --network back",
-              "both --network shop --network back",
-              "custom --network shop --network back --dns 192.0.2.3")) {
+              "both --network market --network back",
+              "custom --network market --network back --dns 192.0.2.3")) {
         host.sh(podman + RUN + "--name " + container + SERVER);
       }
       host.sh(
-          "%1$s network connect shop later; %1$s network connect back sooner".formatted(podman));
+          "%1$s network connect market later; %1$s network connect back sooner".formatted(podman));
       Runnable resolve =
           () -> {
             for (String container : List.of("sooner", "later", "both", "custom")) {
@@ -154,7 +154,7 @@ final class PodmanTest {
     String podman = podman5Root() + "/usr/bin/podman";
     Host host = hosts.host(3);
     configure(host, podman, "netavark", podman5Root());
-    host.sh("weft network create boot --subnet 10.179.0.0/16");
+    host.sh("weft network create boot --subnet 10.239.0.0/16");
     host.sh(podman + " network create -d weft boot");
     host.stopAgent();
     try {
