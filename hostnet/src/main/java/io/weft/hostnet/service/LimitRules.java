@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * chain svc-F      { numgen inc mod N vmap &#64;picks-F; jump svc-F-to-A; jump svc-F-to-B }
- * chain svc-F-to-A { jump take-A; update &#64;places-A { ct id map &#64;holders-A } dnat to A }
+ * chain svc-F-to-A { jump take-A; update &#64;places-A; add &#64;holders-A; dnat to A }
  * chain limits     { translated address vmap &#64;limited }
  * chain limit-A    { prolong the connection's place, or jump release-A on FIN or RST }
  * </pre>
@@ -97,14 +97,17 @@ final class LimitRules {
         .family(frontend.isIpv6())
         .protocol(TCP)
         .sets()
-        .get(places.holders())
+        .value(Places.ARGUMENT)
         .update(places.all(), Places.HANDSHAKE_MILLIS)
+        .add(places.holders(), Places.HANDSHAKE_MILLIS)
+        .zero()
+        .store(Places.ARGUMENT)
         .then()
         .nat()
         .markConnection(OPEN, OPEN)
         .nat()
         .to(backend.ip(), backend.port());
-    rules.rule(chain).sets().get(places.holders()).delete(places.holders()).then().end();
+    rules.rule(chain).sets().zero().store(Places.ARGUMENT).then().end();
     return chain;
   }
 
@@ -171,10 +174,13 @@ final class LimitRules {
           .rule(chain)
           .sets()
           .get(places.holders())
+          .update(places.holders(), Places.TICK_MILLIS)
+          .store(Places.ARGUMENT)
           .then()
           .limitEach(places.closed(), 1, 1)
           .jump(places.release());
     }
+    rules.rule(chain).sets().zero().store(Places.ARGUMENT).then().end();
   }
 
   private static NamedSet limited(boolean ipv6) {

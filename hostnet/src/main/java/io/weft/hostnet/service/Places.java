@@ -18,6 +18,8 @@ import java.util.function.Supplier;
  * rate of connections. A connection that closes therefore leaves its place in the set, and appends
  * it to a queue, from which the next connection takes it. The queue is a map, and its head and tail
  * are the counters of two rules.
+ *
+ * <p>Elements expire instead of being deleted, because older kernels count a deleted one forever.
  */
 record Places(String name, int limit) {
   /** Outlasts the pauses before a SYN's first three retransmissions. */
@@ -27,12 +29,15 @@ record Places(String name, int limit) {
   static final int ESTABLISHED_MILLIS = 432_000_000;
 
   /** One tick of the slowest kernel clock; a timeout of no ticks would mean the set's default. */
-  private static final int TICK_MILLIS = 10;
+  static final int TICK_MILLIS = 10;
+
+  /** Carries a place to and from the chains, and is then cleared. Veth pairs clear it anyway. */
+  static final Field ARGUMENT = Field.PRIORITY;
 
   /** How long a record must last for a packet on another CPU to find it. */
   private static final int RACE_MILLIS = 500;
 
-  /** Room in the other sets for deleted elements, of which a flood of SYNs leaves many. */
+  /** Room in the other sets for expired elements, of which a flood of SYNs leaves many. */
   private static final int SLACK = 1 << 19;
 
   private static final int GC_MILLIS = 100;
@@ -68,12 +73,12 @@ record Places(String name, int limit) {
     return sized(NamedSet.dynamic("closed-" + name, RACE_MILLIS, CONNECTION_ID), SLACK);
   }
 
-  /** The chain that makes the connection the holder of a queued place, or else of a new one. */
+  /** The chain that returns a queued place, or else a new one. */
   String take() {
     return "take-" + name;
   }
 
-  /** The chain that moves the connection's place to the queue. */
+  /** The chain that appends a place to the queue. */
   String release() {
     return "release-" + name;
   }
@@ -85,24 +90,16 @@ record Places(String name, int limit) {
    */
   void render(Ruleset rules) {
     Supplier<SetWriter> take = () -> rules.rule(take()).sets();
-    take.get().value(CONNECTION_ID).delete(closed()).then().end(); // IDs are reused
-    SetWriter head = take.get().ticket(POSITION).zero().update(queue(), RACE_MILLIS).get(queue());
-    head.add(holders(), HANDSHAKE_MILLIS).then().leave();
-    take.get().value(PLACE).add(holders(), HANDSHAKE_MILLIS).then().end();
-    rules.rule(take()).jump(release());
-    take.get().value(PLACE).add(holders(), HANDSHAKE_MILLIS).then().end();
+    // Deletes something only if the ID of a connection that has just ended is reused.
+    take.get().value(CONNECTION_ID).delete(closed()).delete(holders()).then().end();
+    SetWriter head = take.get().ticket(POSITION).zero().update(queue(), RACE_MILLIS);
+    head.get(queue()).store(ARGUMENT).then().leave();
+    take.get().value(PLACE).store(ARGUMENT).then().jump(release());
+    take.get().value(PLACE).store(ARGUMENT).then().end();
 
-    Supplier<SetWriter> release = () -> rules.rule(release()).sets();
-    SetWriter tail = release.get().ticket(POSITION).get(holders()).add(queue(), ESTABLISHED_MILLIS);
-    tail.get(queue()).delete(holders()).then().leave();
-    release
-        .get()
-        .get(holders())
-        .delete(holders())
-        .in(all())
-        .update(all(), TICK_MILLIS)
-        .then()
-        .end();
+    SetWriter tail = rules.rule(release()).sets().ticket(POSITION).value(ARGUMENT);
+    tail.add(queue(), ESTABLISHED_MILLIS).get(queue()).then().leave();
+    rules.rule(release()).sets().value(ARGUMENT).in(all()).update(all(), TICK_MILLIS).then().end();
     rules.preserve(take());
     rules.preserve(release());
   }

@@ -29,6 +29,7 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
   /** The EtherType behind the first VLAN tag, if any. */
   public static final Field ETHER_TYPE = meta(1, 2, TYPE_INTEGER);
 
+  public static final Field PRIORITY = meta(2, 4, TYPE_INTEGER);
   public static final Field MARK = meta(3, 4, TYPE_INTEGER);
   public static final Field IIF = meta(4, 4, TYPE_IFINDEX);
   public static final Field OIF = meta(5, 4, TYPE_IFINDEX);

@@ -26,7 +26,7 @@ public final class RuleWriter {
   static final byte LABEL = 0x77;
 
   private static final int REG = Expressions.REG;
-  static final int META_MARK = 3;
+  private static final int META_MARK = 3;
   private static final int META_IIF = 4;
   private static final int META_OIF = 5;
   private static final int META_IIFNAME = 6;

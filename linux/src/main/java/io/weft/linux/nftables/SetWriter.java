@@ -57,10 +57,16 @@ public final class SetWriter {
     // nft 1.0 aborts while listing a key that comes straight from a map, so the value passes
     // through the packet's mark, which is then restored.
     expressions.load(SAVED, Field.MARK);
-    setMark(REG);
+    store(Field.MARK, REG);
     expressions.load(REG, Field.MARK);
-    setMark(SAVED);
+    store(Field.MARK, SAVED);
     expressions.compare(RuleWriter.CMP_NEQ, new byte[Integer.BYTES]);
+    return this;
+  }
+
+  /** Stores the value in the packet's metadata, where later rules can load it. */
+  public SetWriter store(Field meta) {
+    store(meta, REG);
     return this;
   }
 
@@ -81,7 +87,7 @@ public final class SetWriter {
     return change(UPDATE, set, timeoutMillis);
   }
 
-  /** Hides an element at once. It counts against the set's size until garbage collection. */
+  /** Hides an element at once. Linux before 6.5 may never free it, so prefer a short timeout. */
   public SetWriter delete(NamedSet set) {
     return change(DELETE, set, 0);
   }
@@ -91,9 +97,9 @@ public final class SetWriter {
     return writer;
   }
 
-  private void setMark(int register) {
-    expressions.add(
-        "meta", () -> rule.attributeBe32(2, RuleWriter.META_MARK).attributeBe32(3, register));
+  private void store(Field meta, int register) {
+    int key = meta.arguments().getFirst();
+    expressions.add("meta", () -> rule.attributeBe32(2, key).attributeBe32(3, register));
   }
 
   private SetWriter change(int operation, NamedSet set, int timeoutMillis) {

@@ -175,6 +175,28 @@ class ConnectionLimitTest {
     assertThat(burst(6)).isEqualTo(Map.of(REFUSED, 6));
   }
 
+  /** Linux before 6.5 may never free an element that a rule deletes. */
+  @Test
+  void onlyAReusedIdIsDeletedAndNoPacketKeepsAPlaceAsItsPriority() throws Exception {
+    pods.keySet().retainAll(Set.of("c"));
+    serve(1);
+    host.sh(
+        """
+        nft -f - <<'END'
+        table inet watch { chain late { type filter hook prerouting priority 900; meta priority != 0 counter; }; }
+        END
+        """);
+    assertThat(burst(3)).isEqualTo(Map.of("c", 1, REFUSED, 2));
+    take("c").close();
+    assertThat(openWhenFree(0)).isEqualTo("c");
+    assertThat(host.sh("nft list table inet watch")).contains("packets 0 ");
+    assertThat(host.sh("nft list table inet weft-services").lines())
+        .filteredOn(rule -> rule.contains("delete @"))
+        .singleElement()
+        .asString()
+        .contains("delete @closed");
+  }
+
   @Test
   void aFullGroupOverflowsToTheOthersThatHaveAShare() throws Exception {
     options.put("split", "v=stable:3,canary:1");
@@ -206,6 +228,7 @@ class ConnectionLimitTest {
     assertThat(burst(6)).isEqualTo(Map.of(REFUSED, 6));
 
     // Without conntrack's entries, only the sets that the last agent left know the counts.
+    until("the closed connection has expired", () -> counted().size() == 4);
     Set<SetElement> before = counted();
     forgetConnections();
     host.restart();
@@ -283,6 +306,7 @@ class ConnectionLimitTest {
   }
 
   private void serve(int limit) {
+    options.put("max-connections", "" + limit);
     var spec =
         ServiceOptions.parse(new LabelSelector(new TreeMap<>(Map.of("app", "web"))), options);
     var service =
@@ -291,7 +315,7 @@ class ConnectionLimitTest {
             "default",
             IpAddress.parse(ADDRESSES.getFirst()),
             IpAddress.parse(ADDRESSES.getLast()),
-            spec.withMaxConnections(limit),
+            spec,
             List.of());
     List<Backend> backends = new ArrayList<>();
     pods.forEach(

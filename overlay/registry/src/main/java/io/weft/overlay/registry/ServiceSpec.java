@@ -81,10 +81,6 @@ public record ServiceSpec(
         selector, ports, algorithm, health, preserveClient, wanted, maxConnections);
   }
 
-  public ServiceSpec withMaxConnections(int limit) {
-    return new ServiceSpec(selector, ports, algorithm, health, preserveClient, split, limit);
-  }
-
   /** Reads an algorithm's label. */
   public static Algorithm algorithm(String label) {
     return Stream.of(Algorithm.values())
