@@ -294,6 +294,7 @@ final class LoadBalancingTest {
     world.get(2).failing.add(backends.get(1).id());
     world.run(2_000);
     assertThat(stateAtHost1(2)).as("its sockets are unknown").isEqualTo(BackendState.DRAINING);
+    assertThat(world.get(2).core().problems()).anyMatch(p -> p.code().equals("drain-stalled"));
   }
 
   private void drainOnHost2(boolean drained) {

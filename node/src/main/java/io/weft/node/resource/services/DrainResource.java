@@ -143,7 +143,7 @@ public final class DrainResource {
         ServiceViews.clients(core, progress.map(Progress::clients).orElse(List.of())),
         progress
             .map(Progress::failure)
-            .map(cause -> "cannot list the connections of " + endpoint.name() + ": " + cause)
+            .map(cause -> "cannot list connections: " + cause + "; run 'modprobe tcp_diag'")
             .orElse(obstacle));
   }
 }

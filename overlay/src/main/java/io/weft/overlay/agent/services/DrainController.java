@@ -3,6 +3,7 @@ package io.weft.overlay.agent.services;
 import io.weft.overlay.agent.control.Bus;
 import io.weft.overlay.agent.control.Controller;
 import io.weft.overlay.agent.control.HostContext;
+import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.control.Signal;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.endpoint.EndpointController;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -265,6 +267,16 @@ public final class DrainController implements Controller {
             .flatMap(this::servicesOf)
             .flatMap(spec -> ServiceSpec.targets(spec.ports(), PortRange.Protocol.TCP).stream())
             .toList();
+  }
+
+  @Override
+  public void problems(Consumer<Problem> report) {
+    drains.values().stream()
+        .flatMap(drain -> Stream.ofNullable(drain.progress.failure()))
+        .limit(1)
+        .map(cause -> "a drain cannot list connections: " + cause)
+        .map(message -> Problem.warn("drain-stalled", message, "run 'modprobe tcp_diag'"))
+        .forEach(report);
   }
 
   @Override

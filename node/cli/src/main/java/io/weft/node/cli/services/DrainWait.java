@@ -42,7 +42,7 @@ final class DrainWait {
             .map(client -> Objects.requireNonNullElse(client.name(), client.ip()))
             .collect(Collectors.joining(", "));
     return active.isEmpty()
-        ? "%s is still draining, because clients may have cached its address; run the command again"
+        ? "%s is still draining; run the command again, or see 'weft status' on its host"
             .formatted(name)
         : "%s is still used by %s; run the command again, or see 'weft help guides/deploy'"
             .formatted(name, active);
