@@ -41,17 +41,20 @@ public final class ServiceManager implements Manager {
 
   /** Creates a manager for a host without programs. */
   public ServiceManager(Kernel host, BooleanSupplier brNetfilter) {
-    this(host, brNetfilter, List::of);
+    this(host, brNetfilter, () -> true, List::of);
   }
 
-  /** Creates the manager. {@code brNetfilter} tries to load the br_netfilter module. */
+  /** Creates the manager. The two flags try to load the modules br_netfilter and nft_socket. */
   public ServiceManager(
-      Kernel host, BooleanSupplier brNetfilter, Supplier<List<Listener>> listeners) {
+      Kernel host,
+      BooleanSupplier brNetfilter,
+      BooleanSupplier socketMatch,
+      Supplier<List<Listener>> listeners) {
     this.listeners = listeners;
     this.host = host;
     this.brNetfilter = brNetfilter;
     bridges = new ServiceBridges(host);
-    tables = new ServiceTables(host.nftables());
+    tables = new ServiceTables(host.nftables(), socketMatch);
     connections = new Connections(host);
     counts = new LimitCounts(host);
   }

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -106,6 +107,7 @@ final class ServiceRuleset {
       List<ServiceNetwork> networks,
       Map<Integer, Integer> zones,
       List<Listener> rivals,
+      BooleanSupplier socketMatch,
       boolean observe) {
     Ruleset rules = new Ruleset(INET);
     // The map outlives the last split, because a chain can go only after its elements have.
@@ -113,8 +115,11 @@ final class ServiceRuleset {
     zoneReplies(rules, networks, zones);
     destinationNat(rules, "prerouting", TableChange.PREROUTING, IIFNAME);
     destinationNat(rules, "output", TableChange.OUTPUT, OIFNAME);
-    if (Connections.frontends(networks).flatMap(Frontend::hostPorts).findAny().isPresent()) {
+    if (Connections.frontends(networks).flatMap(Frontend::hostPorts).findAny().isPresent()
+        && socketMatch.getAsBoolean()) {
       rules.rule("prerouting-published").toSocket().accept();
+    } else {
+      rivals.forEach(rival -> spare(rules.rule("prerouting-published"), rival));
     }
     rivals.forEach(rival -> spare(rules.rule("output-published"), rival));
     dispatchPublished(rules, "prerouting-published", true);
@@ -176,9 +181,7 @@ final class ServiceRuleset {
         ipv6 -> rules.rule(first).family(ipv6).in(addresses(ipv6, device)).jump(VIRTUAL));
   }
 
-  /**
-   * Leaves the host's own connections to a program, whose socket the output hook cannot look up.
-   */
+  /** Leaves connections to a program where no rule can look up its socket. */
   private static void spare(RuleWriter rule, Listener rival) {
     HostPort port = rival.port();
     Optional.ofNullable(port.address()).ifPresent(ip -> rule.family(ip.isIpv6()));

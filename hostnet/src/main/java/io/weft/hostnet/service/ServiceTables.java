@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Keeps the nftables tables current. Only the frontends that changed are rendered and sent. */
 final class ServiceTables {
@@ -23,6 +24,7 @@ final class ServiceTables {
 
   private final TableReconciler inet;
   private final TableReconciler bridge;
+  private final BooleanSupplier socketMatch;
   private final SetContents contents = new SetContents();
   private final Map<Key, Part> parts = new HashMap<>();
   private final BitSet ids = new BitSet();
@@ -31,7 +33,8 @@ final class ServiceTables {
   private LimitRules.Tracking tracking = LimitRules.tracking(places);
   private List<Map.Entry<TableReconciler, Ruleset>> rulesets = List.of();
 
-  ServiceTables(Nftables nftables) {
+  ServiceTables(Nftables nftables, BooleanSupplier socketMatch) {
+    this.socketMatch = socketMatch;
     inet = new TableReconciler(nftables, ServiceRuleset.INET);
     bridge = new TableReconciler(nftables, ServiceRuleset.BRIDGE);
   }
@@ -68,7 +71,7 @@ final class ServiceTables {
     Ruleset rules =
         unused
             ? new Ruleset(ServiceRuleset.INET)
-            : ServiceRuleset.inet(networks, zones, rivals, observe);
+            : ServiceRuleset.inet(networks, zones, rivals, socketMatch, observe);
     routers.forEach(gateway -> ServiceRuleset.routed(rules, gateway));
     parts.values().forEach(part -> rules.include(part.rules()));
     updateTracking(networks);

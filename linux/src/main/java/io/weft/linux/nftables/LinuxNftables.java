@@ -35,6 +35,7 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   private static final int NEWGEN = Table.SUBSYSTEM << 8 | 15;
   private static final int GETGEN = Table.SUBSYSTEM << 8 | 16;
   private static final int TABLE_OWNER = 2;
+  private static volatile boolean socketMatch;
 
   private final Executor namespace;
   private final boolean watching;
@@ -160,6 +161,17 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   /** Whether rules in inet tables can look up routes. */
   public boolean supportsFib() {
     return accepts(Table.inet("weft-probe"), false, rule -> rule.toHost().accept());
+  }
+
+  /** Whether rules can use {@link RuleWriter#toSocket}, which needs the module nft_socket. */
+  public static boolean supportsSocketMatch() {
+    TableChange change = new TableChange(Table.inet("weft-probe"), 0);
+    change.chain("probe", TableChange.PREROUTING, 0);
+    change.rule("probe").toSocket().accept();
+    try (LinuxNftables nftables = new LinuxNftables(Runnable::run, false)) {
+      socketMatch = socketMatch || nftables.accepts(change);
+      return socketMatch;
+    }
   }
 
   private int generation() {

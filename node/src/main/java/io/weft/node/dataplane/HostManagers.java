@@ -8,6 +8,7 @@ import io.weft.hostnet.managers.UnfilteredPorts;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.PolicyEnforcer;
 import io.weft.hostnet.service.ServiceManager;
+import io.weft.linux.nftables.LinuxNftables;
 import io.weft.node.services.ContainerProxy;
 import io.weft.node.services.Ipv6Proxy;
 import io.weft.node.services.SocketTable;
@@ -83,7 +84,11 @@ public final class HostManagers implements AutoCloseable {
             policy,
             new DriverManager(plane),
             List.of(
-                new ServiceManager(kernel, BrNetfilterModule.onDemand(), SocketTable::listeners),
+                new ServiceManager(
+                    kernel,
+                    BrNetfilterModule.onDemand(),
+                    LinuxNftables::supportsSocketMatch,
+                    SocketTable::listeners),
                 proxy,
                 containerProxy,
                 sampler));

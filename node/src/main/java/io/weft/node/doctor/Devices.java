@@ -84,7 +84,12 @@ final class Devices {
     try (NetworkNamespace scratch = NetworkNamespace.createPrivate();
         LinuxNftables nftables = new LinuxNftables(scratch::run, false)) {
       if (nftables.supportsFib()) {
-        return Check.ok("gateways", "nf_tables supports route lookups");
+        return scratch.call(LinuxNftables::supportsSocketMatch)
+            ? Check.ok("gateways", "nf_tables supports route lookups")
+            : Check.warn(
+                "gateways",
+                "nf_tables lacks socket lookups: a service takes up to 15 s to yield its port to a program",
+                KernelModules.remedy("nft_socket"));
       }
       return Check.warn(
           "gateways",

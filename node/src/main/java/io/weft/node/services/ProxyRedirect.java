@@ -74,7 +74,8 @@ final class ProxyRedirect implements AutoCloseable {
     for (int hook : List.of(TableChange.PREROUTING, TableChange.OUTPUT)) {
       String chain = "to-proxy-" + hook;
       rules.natChain(chain, hook, KernelIds.CHAIN_PROXY_DNAT);
-      if (hook == TableChange.PREROUTING) { // a program that has the published port keeps it
+      // A program that has the published port keeps it.
+      if (hook == TableChange.PREROUTING && LinuxNftables.supportsSocketMatch()) {
         ports.keySet().stream()
             .map(Port::number)
             .distinct()

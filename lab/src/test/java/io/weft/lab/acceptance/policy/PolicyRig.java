@@ -6,6 +6,7 @@ import io.weft.collect.PersistentMap;
 import io.weft.hostnet.policy.BrNetfilterModule;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
+import io.weft.hostnet.service.Listener;
 import io.weft.hostnet.service.ServiceManager;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.ffi.MissingCapabilityException;
@@ -97,6 +98,8 @@ final class PolicyRig implements AutoCloseable {
     final PolicyPlanner planner = new PolicyPlanner();
     ReconcileDepth depth = ReconcileDepth.DRIFT;
     @Nullable List<ServiceNetwork> services;
+    boolean socketMatch = true;
+    List<Listener> listeners = List.of();
     private ServiceManager balancer;
     PolicyEnforcer enforcer = start();
 
@@ -107,7 +110,9 @@ final class PolicyRig implements AutoCloseable {
     boolean down;
 
     private PolicyEnforcer start() {
-      balancer = new ServiceManager(kernel, BrNetfilterModule.onDemand());
+      balancer =
+          new ServiceManager(
+              kernel, BrNetfilterModule.onDemand(), () -> socketMatch, () -> listeners);
       return namespace.call(
           () ->
               new PolicyEnforcer(

@@ -12,6 +12,7 @@ import io.weft.hostnet.gateway.HostAccess;
 import io.weft.hostnet.gateway.LinuxForwardingState;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
+import io.weft.hostnet.service.Listener;
 import io.weft.lab.acceptance.ServiceRig;
 import io.weft.lab.acceptance.TestBackend;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
@@ -22,6 +23,7 @@ import io.weft.linux.ip.IpPort;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netns.NetworkNamespace;
+import io.weft.linux.nftables.LinuxNftables;
 import io.weft.node.services.Ipv6Proxy;
 import io.weft.vxlan.attach.EndpointRoutes;
 import io.weft.vxlan.desired.DesiredGateway;
@@ -165,6 +167,22 @@ class PublishedPortsTest {
           }
         }
       }
+    }
+  }
+
+  @Test
+  void withoutTheSocketMatchAProgramThatWasFoundKeepsItsPort() throws Exception {
+    assertThat(lan.call(LinuxNftables::supportsSocketMatch)).isTrue();
+    HostPort port = new HostPort(null, TestBackend.PORT);
+    rig.one.socketMatch = false;
+    rig.one.listeners = List.of(new Listener(Protocol.TCP, port));
+    try (var _ = new TestBackend("program", hosts.getFirst().netns())) {
+      publish(false, port);
+      assertThat(rig.one.sh("nft list table inet weft-services")).doesNotContain("socket");
+      assertThat(ask(client, "192.0.2.1", port.port())).startsWith("program");
+      rig.one.listeners = List.of();
+      publish(false, port);
+      assertThat(ask(client, "192.0.2.1", port.port())).startsWith("web");
     }
   }
 
