@@ -37,7 +37,9 @@ public final class OldGeneration {
 
   private OldGeneration(MemoryPoolMXBean pool) {
     this.pool = pool;
-    this.keptBytes = usedBytes();
+    // A small heap may be mostly the garbage of the start, which must not count as live.
+    long assumed = Math.max(pool.getCollectionUsage().getUsed(), SMALL_BYTES / 2);
+    keptBytes = usedBytes() < 2 * SMALL_BYTES ? Math.min(usedBytes(), assumed) : usedBytes();
   }
 
   /** This process's old generation; empty unless it uses the serial collector. */

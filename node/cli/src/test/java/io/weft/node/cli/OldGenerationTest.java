@@ -59,6 +59,21 @@ class OldGenerationTest {
     }
   }
 
+  /** Starts with 48 MiB of old garbage; prints the MiB in use after the first poll. */
+  static final class Starting {
+    private static final Deque<byte[]> KEPT = new ArrayDeque<>();
+
+    private Starting() {}
+
+    public static void main(String[] mebibytes) {
+      KEPT.add(new byte[Integer.parseInt(mebibytes[0]) << 20]); // too large for the young space
+      KEPT.clear();
+      OldGeneration.ofThisProcess().orElseThrow().poll();
+      Runtime heap = Runtime.getRuntime();
+      System.out.print((heap.totalMemory() - heap.freeMemory()) >> 20);
+    }
+  }
+
   private static int mostMebibytes(boolean tended) throws IOException {
     return printedBy(Ageing.class, Boolean.toString(tended));
   }
@@ -89,6 +104,11 @@ class OldGenerationTest {
   @Test
   void aTrickleOfGarbageIsCollectedAfterFiveMinutesOfLooks() throws IOException {
     assertThat(printedBy(Trickling.class, "28")).isEqualTo(30);
+  }
+
+  @Test
+  void theGarbageOfTheStartIsCollected() throws IOException {
+    assertThat(printedBy(Starting.class, "48")).isLessThan(20);
   }
 
   @Test
