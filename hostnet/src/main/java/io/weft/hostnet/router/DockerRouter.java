@@ -6,6 +6,7 @@ import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.linux.netns.PinnedNamespace;
 import io.weft.vxlan.desired.DeviceNames;
+import io.weft.vxlan.kernel.CachedKernel;
 import io.weft.vxlan.kernel.Kernel;
 import io.weft.vxlan.kernel.KernelChange;
 import io.weft.vxlan.kernel.KernelException;
@@ -53,6 +54,9 @@ public final class DockerRouter implements AutoCloseable {
   private @Nullable Router router;
   private volatile @Nullable HostRules rules;
   private @Nullable DockerBridge bridge;
+
+  /** Spares each audit a dump of all the host's links. */
+  private @Nullable Kernel cached;
 
   /** The router's namespace is mounted on {@code path}. */
   public DockerRouter(Path path) {
@@ -205,7 +209,8 @@ public final class DockerRouter implements AutoCloseable {
         .forEach(client -> client.mappings().forEach(mapping -> vnis.add(mapping.vni())));
     legs.keySet().retainAll(vnis);
     legs.values().forEach(current::connect);
-    bridge = DockerBridge.read(host, null);
+    cached = cached == null ? CachedKernel.openForLinks() : cached;
+    bridge = DockerBridge.read(cached, null);
     translate();
     current.retain(vnis);
     for (Client client : List.copyOf(clients.values())) {
@@ -305,6 +310,7 @@ public final class DockerRouter implements AutoCloseable {
     if (rules != null) {
       rules.close();
     }
+    Optional.ofNullable(cached).ifPresent(Kernel::close);
     host.close();
   }
 }

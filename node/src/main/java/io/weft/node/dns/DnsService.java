@@ -207,7 +207,7 @@ public final class DnsService implements AutoCloseable {
       Map<String, EngineSandbox> all = new HashMap<>();
       sandboxesByRuntime.values().forEach(all::putAll);
       scopes.describe(all);
-      sandboxes = all;
+      sandboxes = all.equals(sandboxes) ? sandboxes : all; // a new map is saved for the standby
     }
   }
 

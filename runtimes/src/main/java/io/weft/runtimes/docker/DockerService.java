@@ -93,6 +93,7 @@ public final class DockerService implements AutoCloseable {
   private volatile boolean closed;
   private boolean orphansSettled;
   private boolean tableSettled;
+  private boolean auditDue;
 
   private DockerService(
       WeftConfig.Docker config, Path stateFile, ControlPlane control, DnsService dns) {
@@ -243,6 +244,7 @@ public final class DockerService implements AutoCloseable {
             "containers keep their endpoints until the engine returns");
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RECONNECT_MILLIS));
+      engine.awaitSocket();
     }
   }
 
@@ -261,13 +263,19 @@ public final class DockerService implements AutoCloseable {
       return true;
     }
     boolean mirrored = networks.reconcile();
-    gateway.reconcile();
+    auditDue |= full && follower.takeAudit();
+    if (auditDue || !full || gateway.problem().isPresent()) {
+      gateway.reconcile();
+    }
     ports.reconcile();
     if (full || !orphansSettled) {
       orphansSettled = orphans.reconcile(follower.table());
     }
-    if (full) {
+    if (auditDue) {
       follower.audit();
+      auditDue = false;
+    }
+    if (full) {
       routes.reconcile();
       engine.sandboxPaths().prune();
     }

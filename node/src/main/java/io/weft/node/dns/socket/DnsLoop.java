@@ -2,9 +2,7 @@ package io.weft.node.dns.socket;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.weft.gossip.transport.netty.EventLoops;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.dns.rules.Permits;
 import io.weft.node.dns.upstream.Transport;
@@ -24,10 +22,7 @@ public final class DnsLoop implements AutoCloseable {
   private final boolean standby;
   private final Permits permits;
   private final SecureRandom random = new SecureRandom();
-  private final EventLoop loop =
-      new MultiThreadIoEventLoopGroup(
-              1, new DefaultThreadFactory("weft-dns", true), NioIoHandler.newFactory())
-          .next();
+  private final EventLoop loop = EventLoops.create("weft-dns", 1, true).next();
   private final SocketPool forwards = new SocketPool(MAX_FORWARDS, MAX_SOCKETS);
   private final SocketPool connections = new SocketPool(MAX_CONNECTIONS, MAX_SOCKETS);
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +43,8 @@ public final class EngineFollower implements AutoCloseable {
   /** More events than the engine buffers for a subscriber, and so more than a stream can lag. */
   private static final int REMEMBERED_EVENTS = 2_048;
 
+  private static final int QUIET_PASSES_PER_AUDIT = 6;
+
   private final Engine engine;
   private final Inspector inspector;
   private final ClaimTracker claims;
@@ -56,6 +59,7 @@ public final class EngineFollower implements AutoCloseable {
           Thread.ofPlatform().name("weft-docker-inspect").daemon().factory(),
           new ThreadPoolExecutor.DiscardPolicy());
 
+  private final AtomicLong quietPasses = new AtomicLong();
   private volatile ContainerTable table = ContainerTable.EMPTY;
 
   /** The networks of every running container, by its ID. */
@@ -88,6 +92,7 @@ public final class EngineFollower implements AutoCloseable {
 
   /** Catches up with what happened while there was no event stream. Call it after subscribing. */
   public synchronized void resync() throws IOException {
+    quietPasses.set(0);
     Instant now = Instant.now();
     JsonNode all = engine.all();
     appliedUntil = now;
@@ -106,6 +111,11 @@ public final class EngineFollower implements AutoCloseable {
   public synchronized void engineStopped() {
     awaited = null;
     publish(table);
+  }
+
+  /** Whether this periodic pass should audit. The engine drops events only in a burst of them. */
+  public boolean takeAudit() {
+    return quietPasses.getAndIncrement() % QUIET_PASSES_PER_AUDIT == 0;
   }
 
   /**
@@ -169,6 +179,7 @@ public final class EngineFollower implements AutoCloseable {
   }
 
   public synchronized void observe(EngineEvent event) {
+    quietPasses.set(0);
     String id = event.container();
     if (id.isEmpty() || !applied.add(event.time() + " " + event.kind() + " " + event.id())) {
       return;

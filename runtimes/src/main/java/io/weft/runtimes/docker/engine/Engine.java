@@ -13,13 +13,17 @@ import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchService;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +105,22 @@ public final class Engine {
             || !Files.exists(Path.of("/run/systemd/system"))
             || !Files.exists(Path.of("/lib/systemd/system/docker.socket"))
             || Files.isSymbolicLink(Path.of("/run/systemd/units/invocation:docker.service")));
+  }
+
+  /** If the socket is missing, waits up to a minute for a new file in its directory. */
+  public void awaitSocket() {
+    Path directory = socket.toAbsolutePath().resolveSibling(".");
+    if (Files.exists(socket, LinkOption.NOFOLLOW_LINKS) || !Files.isDirectory(directory)) {
+      return;
+    }
+    try (WatchService watch = directory.getFileSystem().newWatchService()) {
+      directory.register(watch, StandardWatchEventKinds.ENTRY_CREATE);
+      if (!Files.exists(socket, LinkOption.NOFOLLOW_LINKS)) {
+        var _ = watch.poll(1, TimeUnit.MINUTES);
+      }
+    } catch (IOException | InterruptedException _) {
+      // As at the limit of inotify instances, the caller then polls.
+    }
   }
 
   /**

@@ -99,7 +99,7 @@ public final class RouterController implements AutoCloseable {
     attempt(
         () -> {
           aliases.remove(endpoint.record().networkId());
-          member(endpoint).ifPresent(member -> router.prepare(member.leg()));
+          member(endpoint, this::overlayOf).ifPresent(member -> router.prepare(member.leg()));
         });
   }
 
@@ -310,9 +310,10 @@ public final class RouterController implements AutoCloseable {
   /** The endpoints that can carry outside traffic, by namespace. */
   private Map<String, List<Member>> members(Predicate<String> namespaces) {
     Map<String, List<Member>> found = new HashMap<>();
+    Map<String, Optional<Network>> overlays = new HashMap<>();
     for (LocalEndpoint endpoint : control.ownedBy(Owner.Kind.DOCKER)) {
       if (!endpoint.netns().isEmpty() && namespaces.test(endpoint.netns())) {
-        member(endpoint)
+        member(endpoint, e -> overlays.computeIfAbsent(e.record().networkId(), _ -> overlayOf(e)))
             .ifPresent(
                 member ->
                     found.computeIfAbsent(endpoint.netns(), _ -> new ArrayList<>()).add(member));
@@ -321,10 +322,11 @@ public final class RouterController implements AutoCloseable {
     return found;
   }
 
-  private Optional<Member> member(LocalEndpoint endpoint) {
+  private Optional<Member> member(
+      LocalEndpoint endpoint, Function<LocalEndpoint, Optional<Network>> overlay) {
     return Optional.of(endpoint)
         .filter(LocalEndpoint::mayUseDockerRouter)
-        .flatMap(this::overlayOf)
+        .flatMap(overlay)
         .map(
             network ->
                 new Member(

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +48,14 @@ final class EngineFollowerTest {
     start("web", blue);
     assertThat(rig.engine.requests).noneMatch(path -> path.contains("other"));
     assertThat(rig.follower.table().byId()).containsOnlyKeys("web");
+  }
+
+  @Test
+  void anAuditFollowsEachEventButIsRareWithoutOne() throws IOException {
+    assertThat(Stream.generate(rig.follower::takeAudit).limit(8))
+        .containsExactly(true, false, false, false, false, false, true, false);
+    observe("network", "create", "other", "name: other");
+    assertThat(rig.follower.takeAudit()).isTrue();
   }
 
   @Test
