@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how far each bridge is open to the host's own stack, and alone writes its {@code
@@ -35,7 +34,6 @@ public final class BridgeSysctls implements Manager {
   private final HostAccess access;
   private final ReversePaths reversePaths;
   private List<Bridge> applied = List.of();
-  private @Nullable DesiredState last;
 
   public BridgeSysctls(Kernel host, HostAccess access) {
     this.host = host;
@@ -107,11 +105,18 @@ public final class BridgeSysctls implements Manager {
       // For clients of localhost. The gateway's rules guard it, and it goes with the gateway.
       bridges.stream().filter(Bridge::publishes).forEach(b -> set(b, false, "route_localnet", 1));
       reversePaths.apply(reversed);
-    } else if (desired.equals(last)) {
-      bridges.forEach(this::write); // these change without a notification
     }
-    last = desired;
     return ApplyReport.UNCHANGED;
+  }
+
+  @Override
+  public boolean guard() {
+    try {
+      applied.forEach(this::write);
+      return false;
+    } catch (KernelException _) {
+      return true; // the pass reports it
+    }
   }
 
   private void write(Bridge bridge) {

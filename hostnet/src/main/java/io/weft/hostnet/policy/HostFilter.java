@@ -107,6 +107,10 @@ public final class HostFilter {
     return names;
   }
 
+  boolean isInstalled() {
+    return installed;
+  }
+
   PolicyTables tables() {
     return tables;
   }

@@ -238,6 +238,15 @@ public final class PolicyEnforcer {
                     .anyMatch(n -> host.link(DeviceNames.SERVICES + n.vni()).isPresent()));
   }
 
+  /** Whether to apply again although neither the plan nor a notification asks for it. */
+  public boolean needsPass() {
+    return onHost == null
+        || !hostSide()
+        || !onHost.isInstalled()
+        || holder().isLost()
+        || budget.fitted().networks().stream().anyMatch(FilterNetwork::hasPolicies);
+  }
+
   /** The holder of this host's owned tables, which other managers share. */
   public TableHolder holder() {
     return onHost == null ? TableHolder.NONE : onHost.tables().holder();

@@ -78,6 +78,12 @@ public final class ServiceManager implements Manager {
     return Degradation.fail("services-incomplete", "services cannot be updated: " + cause);
   }
 
+  /** Services have background purges, scans and proxies, whose results only a pass collects. */
+  @Override
+  public boolean guard() {
+    return !idle;
+  }
+
   @Override
   public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     List<ServiceNetwork> networks = desired.services().orElse(null);

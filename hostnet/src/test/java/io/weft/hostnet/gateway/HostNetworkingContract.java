@@ -84,7 +84,7 @@ abstract class HostNetworkingContract {
   private Optional<List<ServiceNetwork>> services = Optional.of(List.of());
   private Settled settled = Settled.ALL;
   private int mtu = 1400;
-  private Managers managers;
+  Managers managers;
   private PublishedPorts publisher;
   private PersistentMap<String, RoutedEndpoint> published = PersistentMap.empty();
   private PersistentMap<InetAddress, FilterNetwork.Identity> owners =

@@ -111,6 +111,14 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
   }
 
   @Test
+  void theGuardRestoresABridgesSysctlsWithoutAPass() throws Exception {
+    apply(ReconcileDepth.CHANGES);
+    sh(outer, "echo 0 > /proc/sys/net/ipv4/conf/wfb7/arp_filter");
+    assertThat(managers.guard()).isFalse();
+    assertThat(sh(outer, "cat /proc/sys/net/ipv4/conf/wfb7/arp_filter")).startsWith("1");
+  }
+
+  @Test
   void anyPassLiftsTheUplinkGuardOnceAnotherProgramEnablesForwarding() throws Exception {
     sh(outer, "ip link add lan up type veth peer name far; ip a add 198.51.100.1/24 dev lan");
     String rules = "nft list chain inet weft-access forward";

@@ -52,6 +52,13 @@ class AddressFenceTest {
               enforcer.apply(desired, ReconcileDepth.DRIFT);
             });
         assertThat(Namespaces.sh(host, "nft list tables")).contains("weft-expiry-owned");
+        assertThat(enforcer.needsPass()).isEqualTo(!enforcer.hostSide());
+        host.run(TableHolder::stopAll);
+        for (int i = 0; i < 6_000 && !enforcer.holder().isLost(); i++) {
+          Thread.sleep(10); // until the process is reaped
+        }
+        assertThat(enforcer.holder().isLost()).isTrue();
+        assertThat(enforcer.needsPass()).isTrue();
       } finally {
         host.run(TableHolder::stopAll);
       }

@@ -111,8 +111,13 @@ public final class TableHolder {
     tend(socket);
   }
 
+  /** Whether some table needs the process, which is not running. */
+  public boolean isLost() {
+    return !users.isEmpty() && (process == null || !process.isAlive());
+  }
+
   private void tend(LinuxNftables owner) {
-    if (!users.isEmpty() && (process == null || !process.isAlive())) {
+    if (isLost()) {
       start(owner.fd());
     } else if (users.isEmpty() && process != null) {
       process.destroyForcibly();

@@ -334,6 +334,9 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
     Plan plan = current;
     long start = System.nanoTime();
+    if (schedule.takeGuard(start) && managers.guard()) {
+      schedule.notified(start, ReconcileDepth.CHANGES);
+    }
     ReconcileDepth depth = schedule.take(start, fresh != null);
     if (plan == null || depth == null) {
       return;

@@ -19,10 +19,7 @@ final class PassSchedule {
   /** How long a check that is due yields to new plans. */
   static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /**
-   * The longest time without any pass, which restores the policy's holder, filters inside endpoints
-   * and the bridges' sysctls.
-   */
+  /** The time between the managers' guards, which cost far less than a pass. */
   static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   private long guardNanos;
@@ -47,10 +44,16 @@ final class PassSchedule {
     }
   }
 
+  /** Whether the managers' guards are to run now. */
+  synchronized boolean takeGuard(long now) {
+    boolean due = now >= guardNanos;
+    guardNanos = due ? now + GUARD_NANOS : guardNanos;
+    return due;
+  }
+
   /** The pass to run now, or null. */
   synchronized @Nullable ReconcileDepth take(long now, boolean newPlan) {
-    ReconcileDepth depth =
-        newPlan || entriesChanged || now >= guardNanos ? ReconcileDepth.CHANGES : null;
+    ReconcileDepth depth = newPlan || entriesChanged ? ReconcileDepth.CHANGES : null;
     entriesChanged = false;
     if (now >= checkNanos + (newPlan ? YIELD_NANOS : 0)) {
       depth = ReconcileDepth.DRIFT;
@@ -60,9 +63,6 @@ final class PassSchedule {
       }
       checkedNanos = now;
       checkNanos = Math.min(now + IDLE_NANOS, resyncNanos);
-    }
-    if (depth != null) {
-      guardNanos = now + GUARD_NANOS;
     }
     return depth;
   }

@@ -52,6 +52,12 @@ final class PolicyManager implements Manager {
     return "policy";
   }
 
+  /** Nothing announces the death of the holder, or a change inside an endpoint. */
+  @Override
+  public boolean guard() {
+    return stale || enforcer.needsPass();
+  }
+
   @Override
   public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     last = desired;

@@ -74,6 +74,12 @@ public final class ContainerProxy implements Manager, AutoCloseable {
         Degradation.RETRYING);
   }
 
+  /** Only a pass reports that the proxy is full. */
+  @Override
+  public boolean guard() {
+    return !proxied.isEmpty();
+  }
+
   @Override
   public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     desired

@@ -14,6 +14,8 @@ import io.weft.vxlan.driver.DriverManager;
 import io.weft.vxlan.driver.Managers;
 import io.weft.vxlan.manager.ApplyFailure;
 import io.weft.vxlan.manager.ApplyReport;
+import io.weft.vxlan.manager.Manager;
+import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +98,41 @@ class DataPlaneWorkerTest {
       List<String> threads = new ArrayList<>();
       worker.call(() -> threads.add(Thread.currentThread().getName()));
       assertThat(threads).containsExactly("weft-dataplane");
+    }
+  }
+
+  @Test
+  void aGuardThatFindsSomethingCausesAPass() throws Exception {
+    CompletableFuture<Boolean> repaired = new CompletableFuture<>();
+    Manager manager =
+        new Manager() {
+          private boolean found;
+
+          @Override
+          public String name() {
+            return "silent";
+          }
+
+          @Override
+          public boolean guard() {
+            found = true;
+            return true;
+          }
+
+          @Override
+          public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
+            if (found && depth == ReconcileDepth.CHANGES) {
+              repaired.complete(true);
+            }
+            return ApplyReport.UNCHANGED;
+          }
+        };
+    FakeDataPlane plane = new FakeDataPlane(List.of(), Optional.empty());
+    try (var worker =
+        new DataPlaneWorker(plane, NO_THREAD, new Managers(List.of(manager)), _ -> {}, _ -> {})) {
+      worker.start();
+      worker.plan(1, DesiredState.empty(InetAddress.getLoopbackAddress()));
+      assertThat(repaired.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.vxlan.manager.ReconcileDepth;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class PassScheduleTest {
@@ -12,16 +13,17 @@ class PassScheduleTest {
   private final PassSchedule schedule = new PassSchedule(0);
 
   @Test
-  void anIdleHostRunsMostlyCheapPasses() {
+  void anIdleHostRunsGuardsBetweenItsFewPasses() {
+    int guards = 0;
     List<ReconcileDepth> passes = new ArrayList<>();
     while (schedule.nextPassNanos() <= 60_000 * MILLI) {
       long now = schedule.nextPassNanos();
-      passes.add(schedule.take(now, false));
+      guards += schedule.takeGuard(now) ? 1 : 0;
+      Optional.ofNullable(schedule.take(now, false)).ifPresent(passes::add);
       schedule.finished(now, false, false);
     }
+    assertThat(guards).isEqualTo(40);
     assertThat(passes)
-        .hasSize(40)
-        .filteredOn(scope -> scope != ReconcileDepth.CHANGES)
         .containsExactly(
             ReconcileDepth.DRIFT,
             ReconcileDepth.DRIFT,
@@ -48,6 +50,7 @@ class PassScheduleTest {
     assertThat(schedule.take(5_000 * MILLI, false)).isEqualTo(ReconcileDepth.DRIFT);
     schedule.notified(5_001 * MILLI, ReconcileDepth.DRIFT);
     schedule.finished(5_002 * MILLI, false, false);
+    assertThat(schedule.takeGuard(5_002 * MILLI)).isTrue();
     assertThat(schedule.nextPassNanos()).isEqualTo(6_000 * MILLI);
   }
 

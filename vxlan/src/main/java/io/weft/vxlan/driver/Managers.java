@@ -117,6 +117,12 @@ public final class Managers {
     return List.copyOf(byName.values());
   }
 
+  /** Runs every {@link Manager#guard}, and returns whether a pass is needed. */
+  public boolean guard() {
+    boolean found = managers.stream().map(Manager::guard).reduce(false, Boolean::logicalOr);
+    return found || !owed.isEmpty() || needsPolling();
+  }
+
   public boolean needsPolling() {
     return managers.stream().anyMatch(Manager::needsPolling);
   }

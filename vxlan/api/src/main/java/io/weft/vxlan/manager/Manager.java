@@ -64,4 +64,9 @@ public interface Manager {
   default boolean needsPolling() {
     return false;
   }
+
+  /** Polls state that changes without a notification, and returns whether a pass is needed. */
+  default boolean guard() {
+    return false;
+  }
 }
