@@ -100,12 +100,11 @@ class PortFiltersTest {
   }
 
   private List<PortFilter> only(long revision, Allowance... allowed) {
-    return List.of(
-        new PortFilter(SERVER.withNetns(netns), revision, Optional.of(List.of(allowed))));
+    return List.of(ingressOnly(SERVER.withNetns(netns), revision, Optional.of(List.of(allowed))));
   }
 
   private List<PortFilter> open(long revision) {
-    return List.of(new PortFilter(SERVER.withNetns(netns), revision, Optional.empty()));
+    return List.of(ingressOnly(SERVER.withNetns(netns), revision, Optional.empty()));
   }
 
   private void apply(List<PortFilter> desired, boolean settled) {
@@ -341,8 +340,7 @@ class PortFiltersTest {
   void aFilterThatCannotBeReachedIsNotTakenForRemoved() throws IOException {
     for (String path : List.of(Namespaces.path(client).toString(), "/proc/0/ns/net")) {
       apply(only(1), true);
-      List<PortFilter> astray =
-          List.of(new PortFilter(SERVER.withNetns(path), 2, Optional.empty()));
+      List<PortFilter> astray = List.of(ingressOnly(SERVER.withNetns(path), 2, Optional.empty()));
       ApplyReport report = filters.apply(astray, true);
       assertThat(report.found()).isEmpty();
       assertThat(report.failures()).hasSize(1);
@@ -352,5 +350,10 @@ class PortFiltersTest {
       apply(open(2), true);
       assertPasses(V4, 54);
     }
+  }
+
+  private static PortFilter ingressOnly(
+      LocalPort port, long revision, Optional<List<Allowance>> allowed) {
+    return new PortFilter(port, revision, allowed, Optional.empty(), List.of(), Optional.empty());
   }
 }

@@ -374,7 +374,10 @@ abstract class HostNetworkingContract {
                     new PortMapping(
                         PortRange.Protocol.TCP,
                         new HostPort(IpAddress.parse("127.0.0.1"), 8081),
-                        80))));
+                        80)),
+                false,
+                List.of(),
+                NatFamilies.ALL));
     apply(ReconcileDepth.CHANGES);
     return Table.inet("weft-ports-" + DeviceNames.port(id));
   }

@@ -157,7 +157,8 @@ class ServiceManagerTest {
             List.of(backend),
             Frontend.CatchUp.NONE,
             false,
-            Frontend.Split.NONE);
+            Frontend.Split.NONE,
+            Frontend.Limit.NONE);
     var network =
         new ServiceNetwork(
             7,

@@ -107,7 +107,8 @@ class ServiceRulesetTest {
             slots,
             new Frontend.CatchUp(catchUp, 1, 1),
             false,
-            Frontend.Split.NONE);
+            Frontend.Split.NONE,
+            Frontend.Limit.NONE);
     return ServiceRuleset.frontend(id, 7, frontend).elements();
   }
 

@@ -7,6 +7,7 @@ import io.weft.overlay.endpoint.AttachOrder;
 import io.weft.overlay.endpoint.EndpointOptions;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.vxlan.desired.HostPort;
+import io.weft.vxlan.desired.NatFamilies;
 import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
 import io.weft.vxlan.desired.RoutedEndpoint;
@@ -41,7 +42,10 @@ class PortMappingsTest {
       SimHost host = world.get(1);
       assertThat(host.applied.published())
           .containsOnly(
-              Map.entry(o.id(), new RoutedEndpoint(record.vni(), record.ips(), mappings)));
+              Map.entry(
+                  o.id(),
+                  new RoutedEndpoint(
+                      record.vni(), record.ips(), mappings, false, List.of(), NatFamilies.ALL)));
       host.put(new HostInput.Vanished(o.id()));
       world.until("the mappings are gone", () -> host.applied.published().isEmpty());
     } finally {

@@ -46,11 +46,6 @@ public final class UdpEndpoint implements AutoCloseable {
     }
   }
 
-  /** Takes over a bound, non-blocking datagram socket of any protocol. */
-  public UdpEndpoint(int fd) {
-    this.fd = fd;
-  }
-
   public int fd() {
     return fd;
   }

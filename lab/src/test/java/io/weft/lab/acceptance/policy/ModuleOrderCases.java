@@ -284,7 +284,8 @@ class ModuleOrderCases {
           List.of(new IpPort(db.ip(ip.contains(":")), TestBackend.PORT)),
           Frontend.CatchUp.NONE,
           false,
-          Frontend.Split.NONE);
+          Frontend.Split.NONE,
+          Frontend.Limit.NONE);
     }
 
     void assertBalanced() {

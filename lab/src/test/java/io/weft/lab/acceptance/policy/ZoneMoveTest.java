@@ -55,7 +55,8 @@ class ZoneMoveTest {
                         List.of(new IpPort(db.ip(false), 80)),
                         Frontend.CatchUp.NONE,
                         false,
-                        Frontend.Split.NONE))
+                        Frontend.Split.NONE,
+                        Frontend.Limit.NONE))
             .toList();
     host.services =
         List.of(

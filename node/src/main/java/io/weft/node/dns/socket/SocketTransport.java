@@ -33,13 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class SocketTransport implements Transport {
   private final DnsLoop loop;
   private final ChannelGroup channels;
-
   private final NetworkNamespace container;
 
   SocketTransport(DnsLoop loop, ChannelGroup channels, NetworkNamespace container) {
     this.loop = loop;
     this.channels = channels;
-
     this.container = container;
   }
 
@@ -90,7 +88,6 @@ final class SocketTransport implements Transport {
   }
 
   private @Nullable Channel open(boolean tcp, boolean inside) {
-
     Supplier<Channel> factory = tcp ? NioSocketChannel::new : NioDatagramChannel::new;
     try {
       return inside ? loop.openIn(container, factory) : factory.get();

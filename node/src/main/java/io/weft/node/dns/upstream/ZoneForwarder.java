@@ -130,7 +130,6 @@ public final class ZoneForwarder {
 
     private void finish(Outcome outcome) {
       exchanges.remove(key);
-
       pending.forEach(future -> future.cancel(false));
       result.complete(outcome);
     }

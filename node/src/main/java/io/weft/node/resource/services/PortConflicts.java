@@ -24,6 +24,7 @@ import io.weft.overlay.registry.services.ServiceCommands.CreateService;
 import io.weft.security.identity.NodeId;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,19 +59,18 @@ public record PortConflicts(CoreClient calls) {
             .filter(service -> service.isBalanced() && service.balancing().publishes())
             .toList();
     List<Listener> held = publishing.isEmpty() ? List.of() : SocketTable.listeners();
-    return publishing.stream()
-        .flatMap(
-            service ->
-                ports(service.spec())
-                    .filter(port -> isTaken(port, held))
-                    .map(
-                        port ->
-                            Problem.warn(
-                                "port-conflict",
-                                "service '%s' leaves %s to a container or program on this host"
-                                    .formatted(service.name(), port),
-                                "move one of them to another port; 'ss -lntup' shows the program")))
-        .toList();
+    String remedy = "move one of them to another port; 'ss -lntup' shows the program";
+    List<Problem> problems = new ArrayList<>();
+    for (Service service : publishing) {
+      ports(service.spec())
+          .filter(port -> isTaken(port, held))
+          .map(
+              port ->
+                  "service '%s' leaves %s to a container or program on this host"
+                      .formatted(service.name(), port))
+          .forEach(message -> problems.add(Problem.warn("port-conflict", message, remedy)));
+    }
+    return problems;
   }
 
   /** Throws if a host that responds has a listener on a port that no service publishes yet. */
@@ -138,7 +138,8 @@ public record PortConflicts(CoreClient calls) {
     return encode(
         new String(request, UTF_8)
             .lines()
-            .map(Listener::parse)
+            .flatMap(line -> ServicePort.parse(List.of("1/tcp", "1/udp"), List.of(line)).stream())
+            .flatMap(PortConflicts::listeners)
             .filter(port -> isTaken(port, held)));
   }
 
@@ -147,10 +148,11 @@ public record PortConflicts(CoreClient calls) {
   }
 
   private static Stream<Listener> ports(@Nullable ServiceSpec spec) {
-    return (spec == null ? List.<ServicePort>of() : spec.ports())
-        .stream()
-            .flatMap(
-                port -> port.published().stream().map(at -> new Listener(port.protocol(), at)));
+    return spec == null ? Stream.empty() : spec.ports().stream().flatMap(PortConflicts::listeners);
+  }
+
+  private static Stream<Listener> listeners(ServicePort port) {
+    return port.published().stream().map(at -> new Listener(port.protocol(), at));
   }
 
   private static boolean isTaken(Listener port, List<Listener> held) {

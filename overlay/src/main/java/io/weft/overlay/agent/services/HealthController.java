@@ -99,15 +99,12 @@ public final class HealthController implements Controller {
                     : BackendState.HEALTHY);
           });
     }
-    watched
-        .keySet()
-        .forEach(
-            id -> {
-              if (!wanted.containsKey(id)) {
-                context.gossip(new GossipInput.RemoveRecord(HealthRecord.KEY_PREFIX + id));
-                local.failing(id, List.of());
-              }
-            });
+    for (String id : watched.keySet()) {
+      if (!wanted.containsKey(id)) {
+        context.gossip(new GossipInput.RemoveRecord(HealthRecord.KEY_PREFIX + id));
+        local.failing(id, List.of());
+      }
+    }
     watched.keySet().retainAll(wanted.keySet());
     wanted.forEach(
         (id, checks) -> {

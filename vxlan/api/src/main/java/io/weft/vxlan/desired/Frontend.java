@@ -37,36 +37,6 @@ public record Frontend(
   /** The longest list of slots in one group. */
   public static final int MAX_SLOTS = 8_192;
 
-  /** A frontend without a connection limit. */
-  public Frontend(
-      String service,
-      PortRange.Protocol protocol,
-      IpPort address,
-      List<HostPort> published,
-      List<HostPort> proxied,
-      boolean preserveClient,
-      List<List<IpBlock>> sources,
-      Algorithm algorithm,
-      List<IpPort> slots,
-      CatchUp catchUp,
-      boolean reportRefusals,
-      Split split) {
-    this(
-        service,
-        protocol,
-        address,
-        published,
-        proxied,
-        preserveClient,
-        sources,
-        algorithm,
-        slots,
-        catchUp,
-        reportRefusals,
-        split,
-        Limit.NONE);
-  }
-
   /** How a connection's backend is chosen. */
   public enum Algorithm {
     ROUND_ROBIN,

@@ -30,11 +30,6 @@ public record PortFilter(
     host = List.copyOf(host);
   }
 
-  /** Creates a filter that leaves egress open. */
-  public PortFilter(LocalPort port, long revision, Optional<List<Allowance>> allowed) {
-    this(port, revision, allowed, Optional.empty(), List.of(), Optional.empty());
-  }
-
   /** A copy of this filter without the exception for its host. */
   public PortFilter withoutHost() {
     return new PortFilter(port, revision, allowed, egress, List.of(), rejectExcept);

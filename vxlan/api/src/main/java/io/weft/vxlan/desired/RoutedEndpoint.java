@@ -20,11 +20,6 @@ public record RoutedEndpoint(
     boolean outbound,
     List<String> siblings,
     NatFamilies nat) {
-  /** An endpoint that only has published ports. */
-  public RoutedEndpoint(int vni, List<InetAddress> addresses, List<PortMapping> mappings) {
-    this(vni, addresses, mappings, false, List.of(), NatFamilies.ALL);
-  }
-
   /** Whether the agent's proxy serves some of its ports, because the engine translates none. */
   public boolean isProxied() {
     return !mappings.isEmpty() && !nat.equals(NatFamilies.ALL);
