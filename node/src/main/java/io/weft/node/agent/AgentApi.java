@@ -132,7 +132,6 @@ public record AgentApi(
   Router router() {
     Router router = new Router(events);
     RESOURCES.forEach(resource -> router.add(resource.factory().apply(this)));
-    TableRoutes.addTo(router, this);
     return router;
   }
 }

@@ -356,6 +356,7 @@ final class AgentAssembly {
               new AgentExtension.Agent(
                   calls,
                   health,
+                  router,
                   podHook,
                   this::restartAfter,
                   () -> process.finish(End.ABANDONED))));

@@ -3,6 +3,7 @@ package io.weft.node.agent;
 import io.weft.node.bootstrap.OnlineRecovery;
 import io.weft.node.control.CoreClient;
 import io.weft.node.health.HealthMonitor;
+import io.weft.node.http.Router;
 import io.weft.node.runtime.PodHook;
 import io.weft.overlay.agent.control.HostInput;
 import java.io.IOException;
@@ -22,6 +23,7 @@ public interface AgentExtension {
   record Agent(
       CoreClient calls,
       HealthMonitor health,
+      Router router,
       Consumer<PodHook> podHook,
       Consumer<OnlineRecovery.Repair> restartAfter,
       Runnable abandon) {}

@@ -17,8 +17,10 @@ import io.weft.vxlan.driver.PortTakenException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -69,7 +71,9 @@ final class AgentProcess implements AutoCloseable {
       EffectiveConfig settings, List<AgentExtension> extensions, OnlineRecovery recovery) {
     AgentProcess process = new AgentProcess();
     try {
-      new AgentAssembly(process, recovery).start(settings, extensions);
+      List<AgentExtension> all = new ArrayList<>(extensions);
+      ServiceLoader.load(AgentExtension.class).forEach(all::add);
+      new AgentAssembly(process, recovery).start(settings, all);
       return process;
     } catch (IOException e) {
       process.close();

@@ -1,6 +1,7 @@
 package io.weft.node.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.util.HashMap;
@@ -39,9 +40,17 @@ public final class Router {
     handlers.put(operation, handler);
   }
 
-  /** Serves a private protocol, which is not JSON and not in the OpenAPI document, by POST. */
-  public void addRaw(String path, UnaryOperator<byte[]> handler) {
-    raw.put(path, handler);
+  /** Serves a private protocol, which is not JSON and not in the OpenAPI document. */
+  public void addRaw(String methodAndPath, UnaryOperator<byte[]> handler) {
+    raw.put(methodAndPath, handler);
+  }
+
+  /** Serves a GET within this process. */
+  public Object get(String pathAndQuery) {
+    var uri = new QueryStringDecoder(pathAndQuery);
+    Map<String, String> query = new HashMap<>();
+    uri.parameters().forEach((key, values) -> query.put(key, values.getFirst()));
+    return dispatch("GET", uri.path(), query, new byte[0]);
   }
 
   @Route(
@@ -74,7 +83,7 @@ public final class Router {
    * @throws WrongMethodException if the path exists for other methods only
    */
   Object dispatch(String method, String path, Map<String, String> query, byte[] body) {
-    UnaryOperator<byte[]> rawHandler = method.equals("POST") ? raw.get(path) : null;
+    UnaryOperator<byte[]> rawHandler = raw.get(method + " " + path);
     if (rawHandler != null) {
       return rawHandler.apply(body);
     }

@@ -1,6 +1,6 @@
 package io.weft.node.startup;
 
-import io.weft.node.cli.QuickListing;
+import io.weft.node.cli.RemoteListing;
 import io.weft.node.cli.WeftMain;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,12 +16,13 @@ import java.nio.file.Path;
 
 /** Runs a listing command against a canned response, so that the JVM can cache its classes. */
 public final class CliTraining {
+  private static final PrintWriter DISCARD = new PrintWriter(Writer.nullWriter());
   private static final String RESPONSE =
       """
       HTTP/1.1 200 OK
 
       {"members": [{"id": "1", "name": "a", "address": "192.0.2.1:7941", "state": "alive",
-      "incarnation": 1, "generation": 1, "version": 1, "rttMillis": 0.5, "labels": {"a": "b"}}]}
+      "incarnation": 1, "generation": 1, "version": 1, "rttMillis": 0.5, "labels": {"a": "b"}}]}\0
       """;
 
   private CliTraining() {}
@@ -37,8 +38,7 @@ public final class CliTraining {
       run("members", "--socket", socket.toString());
       run("members", "--socket", socket.toString(), "-o", "json");
       run("--help");
-      var _ = QuickListing.run("members", "--socket", socket.toString());
-      var _ = QuickListing.run("members", "--socket", socket.toString(), "-o", "json");
+      var _ = RemoteListing.run(DISCARD, DISCARD, "-o", "json", "members", "--socket=" + socket);
     } finally {
       Files.deleteIfExists(socket);
       Files.delete(directory);
@@ -47,7 +47,7 @@ public final class CliTraining {
 
   static void run(String... args) {
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    int _ = WeftMain.run(new PrintWriter(Writer.nullWriter()), err, args);
+    int _ = WeftMain.run(DISCARD, err, args);
   }
 
   private static void respond(ServerSocketChannel server) {

@@ -2,7 +2,7 @@ package io.weft.node.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.node.cli.QuickListing;
+import io.weft.node.cli.RemoteListing;
 import io.weft.testing.Programs;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class CliTrainingTest {
     List<String> loaded = training.inputReader().readAllLines();
 
     assertThat(training.waitFor()).isZero();
-    assertThat(loaded).anyMatch(line -> line.startsWith(QuickListing.class.getName()));
+    assertThat(loaded).anyMatch(line -> line.startsWith(RemoteListing.class.getName()));
     assertThat(loaded)
         .filteredOn(line -> line.matches("(ch.qos|io.netty|io.atomix|org.bouncycastle)\\..*"))
         .isEmpty();

@@ -40,7 +40,7 @@ public final class RuntimePlugins implements RuntimeAdapter {
     restored.restore();
     labels = restored;
     bridges = new PodmanBridges(agent.dns(), this::podmanNamespaces);
-    agent.router().addRaw(PATH, this::handle);
+    agent.router().addRaw("POST " + PATH, this::handle);
   }
 
   @Override

@@ -58,6 +58,7 @@ import java.net.URLEncoder;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,9 @@ import org.jspecify.annotations.Nullable;
 public final class ApiClient {
   /** The response timeout; longer than any of the agent's own timeouts. */
   public static final int ANSWER_TIMEOUT_MILLIS = 90_000;
+
+  /** Bound while the agent runs a listing itself, to the function that serves a GET. */
+  public static final ScopedValue<Function<String, Object>> IN_AGENT = ScopedValue.newInstance();
 
   private final Path socket;
   private final boolean local;
@@ -362,6 +366,10 @@ public final class ApiClient {
 
   /** Sends a GET request to any route; the path includes its query. */
   public <T> T get(String path, Class<T> type) {
+    if (IN_AGENT.isBound()) {
+      Object response = IN_AGENT.get().apply(path);
+      return type.isInstance(response) ? type.cast(response) : Json.convert(response, type);
+    }
     return call("GET", path, null, type);
   }
 

@@ -57,11 +57,15 @@ final class GlobalFlags {
 
   /** The first word that is neither a flag nor a flag's value; empty if there is none. */
   static String firstCommand(String... args) {
+    return fromFirstCommand(args).stream().findFirst().orElse("");
+  }
+
+  static List<String> fromFirstCommand(String... args) {
     int i = 0;
     while (i < args.length && args[i].startsWith("-")) {
       i += args[i].matches("--socket|-o|--output|-c|--config") ? 2 : 1;
     }
-    return i < args.length ? args[i] : "";
+    return List.of(args).subList(Math.min(i, args.length), args.length);
   }
 
   /** Moves the flags that precede the last command word behind it. */

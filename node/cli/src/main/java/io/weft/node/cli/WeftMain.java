@@ -46,12 +46,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExecutionStrategy;
 
 /** {@code weft}: the root of the command line. */
 @Command(
@@ -83,13 +83,11 @@ public final class WeftMain extends CommandGroup {
 
   public static void main(String[] args) {
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
-    Optional<String> listing = QuickListing.run(args);
-    if (listing.isPresent()) {
-      out.append(listing.get()).flush();
+    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    if (RemoteListing.run(out, err, args)) {
       return;
     }
     prepareProcess();
-    PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     int code = run(out, err, args);
     out.flush();
     err.flush();
@@ -112,10 +110,6 @@ public final class WeftMain extends CommandGroup {
   /** Runs one command line in this process, and returns its exit code. */
   public static int run(PrintWriter out, PrintWriter err, String... args) {
     String first = GlobalFlags.firstCommand(args);
-    List<Object> queries = listings();
-    if (queries.stream().anyMatch(command -> runsAlone(command, first))) {
-      return run(queries, out, err, args); // without searching every jar for services
-    }
     if (!"1".equals(System.getenv(DEBUG_VARIABLE))) {
       // The provider logs a stack trace for each rejected certificate; Weft logs one line.
       TlsLog.PROVIDER.setLevel(Level.OFF);
@@ -132,30 +126,27 @@ public final class WeftMain extends CommandGroup {
   }
 
   public static int run(List<Object> all, PrintWriter out, PrintWriter err, String... args) {
+    return run(all, new CommandLine.RunLast(), out, err, args);
+  }
+
+  public static int run(
+      List<Object> all,
+      IExecutionStrategy strategy,
+      PrintWriter out,
+      PrintWriter err,
+      String... args) {
     // Reading every command's annotations takes longer than most commands run.
     String first = GlobalFlags.firstCommand(args);
     List<Object> named = all.stream().filter(command -> runsAlone(command, first)).toList();
     CommandLine root = commandLine(named.isEmpty() ? all : named).setOut(out).setErr(err);
-    return root.execute(GlobalFlags.reorder(root.getCommandSpec(), args));
+    return root.setExecutionStrategy(strategy)
+        .execute(GlobalFlags.reorder(root.getCommandSpec(), args));
   }
 
   private static boolean runsAlone(Object command, String word) {
     Command declared = Objects.requireNonNull(command.getClass().getAnnotation(Command.class));
     return !(command instanceof HelpCommand || command instanceof CompletionCommand)
         && (declared.name().equals(word) || List.of(declared.aliases()).contains(word));
-  }
-
-  private static List<Object> listings() {
-    return List.of(
-        new StatusCommand(),
-        new MembersCommand(),
-        new PeersCommand(),
-        new RttCommand(),
-        new VotersCommand(),
-        new TunnelsCommand(),
-        new NetworksCommand(),
-        new EndpointsCommand(),
-        new LeasesCommand());
   }
 
   static List<Object> commands() {
@@ -166,10 +157,19 @@ public final class WeftMain extends CommandGroup {
   public static List<Object> commands(Iterable<CommandProvider> providers) {
     List<Object> all = new ArrayList<>();
     providers.forEach(provider -> all.addAll(provider.setupCommands()));
-    Collections.addAll(all, new TokenCommand(), new LeaveCommand());
-    all.addAll(listings());
     Collections.addAll(
         all,
+        new TokenCommand(),
+        new LeaveCommand(),
+        new StatusCommand(),
+        new MembersCommand(),
+        new PeersCommand(),
+        new RttCommand(),
+        new VotersCommand(),
+        new TunnelsCommand(),
+        new NetworksCommand(),
+        new EndpointsCommand(),
+        new LeasesCommand(),
         new EventsCommand(),
         new VerifyCommand(),
         new ExplainCommand(),

@@ -20,9 +20,6 @@ public final class Listings {
   /** How much of an identity a table shows; enough to tell nodes apart. */
   private static final int SHORT_ID_LENGTH = 12;
 
-  /** Where the agent serves a rendered table; private to the CLI. */
-  public static final String PATH = "/tables/";
-
   private Listings() {}
 
   public static String shortId(String id) {
