@@ -6,6 +6,7 @@ import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.overlay.agent.control.HostInput;
+import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.HostQueries;
@@ -15,8 +16,10 @@ import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.agent.query.ReplicaQueries;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.registry.CommandResult;
+import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryView;
+import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
@@ -152,6 +155,15 @@ public final class CoreClient {
     return age.isEmpty()
         ? FreshnessView.CURRENT
         : new FreshnessView(true, TimeUnit.MILLISECONDS.toSeconds(age.getAsLong()));
+  }
+
+  /** Decodes a copy of the replica, for work that is too long for the control thread. */
+  public static RegistryState decode(HostOptions.SavedRegistry copy) {
+    try {
+      return RegistryState.restore(copy.state().toByteArray());
+    } catch (MalformedRegistryException e) {
+      throw new IllegalStateException("the replica cannot read its own snapshot", e);
+    }
   }
 
   /** Formats a time of the core's monotonic clock as RFC 3339. */

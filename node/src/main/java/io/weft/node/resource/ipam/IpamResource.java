@@ -8,9 +8,9 @@ import io.weft.node.api.view.LeasesView;
 import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
-import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Lease;
+import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.leases.LeaseCommands;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class IpamResource {
   public LeasesView listLeases(@Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
     return new LeasesView(
-        calls.cluster(IpamResource::leases), freshness.stale(), freshness.ageSeconds());
+        views(calls.registry(RegistryView::leases)), freshness.stale(), freshness.ageSeconds());
   }
 
   @Route(
@@ -55,11 +55,11 @@ public final class IpamResource {
       description = "Compares the leases with the known endpoints.")
   public IpamCheckView checkIpam(@Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
-    return calls.read(core -> IpamViews.check(core, freshness, System.currentTimeMillis()));
+    return calls.read(core -> IpamViews.check(core, freshness, System.currentTimeMillis())).get();
   }
 
-  private static List<LeaseView> leases(ClusterQueries core) {
-    return core.registry().leases().stream()
+  private static List<LeaseView> views(List<Lease> leases) {
+    return leases.stream()
         .map(IpamResource::view)
         .sorted(Comparator.comparing(LeaseView::network))
         .toList();

@@ -6,6 +6,7 @@ import io.weft.node.api.view.FreshnessView;
 import io.weft.node.api.view.IpamCheckView;
 import io.weft.node.api.view.IpamFindingView;
 import io.weft.node.api.view.SubnetUseView;
+import io.weft.node.control.CoreClient;
 import io.weft.overlay.agent.query.HostQueries;
 import io.weft.overlay.check.AddressCheck;
 import io.weft.overlay.check.AddressFinding;
@@ -13,6 +14,7 @@ import io.weft.overlay.check.AddressReport;
 import io.weft.overlay.check.CheckInput;
 import io.weft.overlay.check.SubnetUse;
 import io.weft.security.identity.NodeId;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the API's views of address allocation. */
@@ -20,27 +22,27 @@ final class IpamViews {
   private IpamViews() {}
 
   /**
-   * Checks address allocation against this host's view of the cluster.
+   * Takes a snapshot on the control thread. The result checks address allocation, on any thread.
    *
    * @param nowMillis Unix time
    * @throws ApiException of kind REFUSED until this host has a registry replica
    */
-  static IpamCheckView check(HostQueries core, FreshnessView freshness, long nowMillis) {
+  static Supplier<IpamCheckView> check(HostQueries core, FreshnessView freshness, long nowMillis) {
     if (!core.registry().created()) {
       throw new ApiException(
           ErrorKind.REFUSED,
           "this host has not synchronized the registry yet; retry when 'weft status' shows it as"
               + " alive, or use another host");
     }
-    AddressReport report =
-        AddressCheck.check(
-            new CheckInput(
-                core.registry(),
-                core.registryIndex(),
-                nowMillis,
-                core.members(),
-                core.liveEndpoints()));
-    return view(report, core.registryIndex(), core.registryInReach(), freshness);
+    var saved = core.registryCopy();
+    var members = core.members();
+    var endpoints = core.liveEndpoints();
+    boolean inReach = core.registryInReach();
+    return () -> {
+      var input =
+          new CheckInput(CoreClient.decode(saved), saved.index(), nowMillis, members, endpoints);
+      return view(AddressCheck.check(input), saved.index(), inReach, freshness);
+    };
   }
 
   static IpamCheckView view(

@@ -31,7 +31,6 @@ import io.weft.overlay.manifest.Inventory;
 import io.weft.overlay.manifest.Rollout;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.HostState;
-import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.RegistryView;
@@ -175,7 +174,7 @@ public final class ManifestResource {
       }
     }
     new PortConflicts(calls).requireFree(services);
-    RegistryState copy = copyOfRegistry();
+    RegistryState copy = CoreClient.decode(calls.replica(ReplicaQueries::registryCopy));
     List<InetAddress> hosts =
         calls.members().stream()
             .filter(member -> member.state() != MemberState.LEFT)
@@ -193,15 +192,6 @@ public final class ManifestResource {
             throw new ManifestException(ResourceId.network(create.name()), e.line());
           }
         });
-  }
-
-  private RegistryState copyOfRegistry() {
-    try {
-      return RegistryState.restore(
-          calls.replica(ReplicaQueries::registryCopy).state().toByteArray());
-    } catch (MalformedRegistryException e) {
-      throw new IllegalStateException("the replica cannot read its own snapshot", e);
-    }
   }
 
   private void submit(List<RegistryCommand> commands) {

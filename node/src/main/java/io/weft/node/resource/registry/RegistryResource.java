@@ -22,17 +22,20 @@ import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
 import io.weft.overlay.agent.control.RegistryUpdate;
 import io.weft.overlay.agent.query.HostQueries;
-import io.weft.overlay.agent.query.PeerQueries;
 import io.weft.overlay.agent.query.ReplicaQueries;
 import io.weft.overlay.registry.RegistryChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Serves registry snapshots and the change feed. */
 public final class RegistryResource {
@@ -82,15 +85,18 @@ public final class RegistryResource {
       Thread.currentThread().interrupt();
       throw new ApiException(ErrorKind.REFUSED, "the agent is stopping", e);
     }
-    return calls.read(
-        core -> {
-          // No host is behind for so long: the index is of another cluster, or nobody's.
-          boolean unknown =
-              afterIndex > core.registryIndex()
-                  && wait.compareTo(MAX_REPLICA_LAG) >= 0
-                  && !CoreClient.freshnessOf(core).stale();
-          return changes(core, unknown ? Optional.empty() : watch.after(afterIndex), afterIndex);
-        });
+    return calls
+        .read(
+            core -> {
+              // No host is behind for so long: the index is of another cluster, or nobody's.
+              boolean unknown =
+                  afterIndex > core.registryIndex()
+                      && wait.compareTo(MAX_REPLICA_LAG) >= 0
+                      && !CoreClient.freshnessOf(core).stale();
+              return changes(
+                  core, unknown ? Optional.empty() : watch.after(afterIndex), afterIndex);
+            })
+        .get();
   }
 
   private RegistryCopyView copy(HostOptions.SavedRegistry copy, String caFingerprint) {
@@ -103,7 +109,8 @@ public final class RegistryResource {
         Base64.getEncoder().encodeToString(copy.state().toByteArray()));
   }
 
-  private RegistryChangesView changes(
+  /** Takes a snapshot on the control thread. The result builds the views, on any thread. */
+  private Supplier<RegistryChangesView> changes(
       HostQueries core, Optional<List<RegistryUpdate>> updates, long afterIndex) {
     FreshnessView freshness = CoreClient.freshnessOf(core);
     List<RegistryUpdate> told =
@@ -115,26 +122,37 @@ public final class RegistryResource {
                         core.registry().timeMillis(),
                         true,
                         RegistryChange.all(core.registry()))));
-    return new RegistryChangesView(
-        told.isEmpty() ? afterIndex : told.getLast().index(),
-        told.stream().map(update -> view(core, update)).toList(),
-        freshness.stale(),
-        freshness.ageSeconds());
+    int mtu = core.linkMtu();
+    var identities = new IdentityHashMap<RegistryChange, IdentityView>();
+    for (RegistryChange change : told.stream().flatMap(u -> u.changes().stream()).toList()) {
+      if (change instanceof RegistryChange.IdentityIs c) {
+        identities.put(c, IdentityViews.view(core.registry(), c.identity()));
+      }
+    }
+    return () ->
+        new RegistryChangesView(
+            told.isEmpty() ? afterIndex : told.getLast().index(),
+            told.stream()
+                .map(update -> view(update, c -> view(c, mtu, identities.get(c))))
+                .toList(),
+            freshness.stale(),
+            freshness.ageSeconds());
   }
 
-  private RegistryEntryView view(PeerQueries core, RegistryUpdate update) {
+  private RegistryEntryView view(
+      RegistryUpdate update, Function<RegistryChange, RegistryChangeView> view) {
     return new RegistryEntryView(
         update.index(),
         Instant.ofEpochMilli(update.timeMillis()).toString(),
         update.reset(),
-        update.changes().stream().map(change -> view(core, change)).toList());
+        update.changes().stream().map(view).toList());
   }
 
-  private RegistryChangeView view(PeerQueries core, RegistryChange change) {
+  private RegistryChangeView view(RegistryChange change, int mtu, @Nullable IdentityView identity) {
     String id = change.key();
     return switch (change) {
       case RegistryChange.NetworkIs c ->
-          RegistryChangeView.of("network", id, NetworkResource.view(c.network(), core.linkMtu()));
+          RegistryChangeView.of("network", id, NetworkResource.view(c.network(), mtu));
       case RegistryChange.NetworkGone c -> RegistryChangeView.of("network", id, null);
       case RegistryChange.LeaseIs c ->
           RegistryChangeView.of("lease", id, IpamResource.view(c.lease()));
@@ -148,10 +166,7 @@ public final class RegistryResource {
       case RegistryChange.DnsIs c ->
           RegistryChangeView.of("dns", id, DnsResource.view(c.records()));
       case RegistryChange.DnsGone c -> RegistryChangeView.of("dns", id, null);
-      case RegistryChange.IdentityIs c -> {
-        IdentityView identity = IdentityViews.view(core.registry(), c.identity());
-        yield RegistryChangeView.of("identity", id, identity);
-      }
+      case RegistryChange.IdentityIs c -> RegistryChangeView.of("identity", id, identity);
       case RegistryChange.IdentityGone c -> RegistryChangeView.of("identity", id, null);
       case RegistryChange.HostGone c -> RegistryChangeView.of("host", id, null);
       case RegistryChange.HostIs c ->
