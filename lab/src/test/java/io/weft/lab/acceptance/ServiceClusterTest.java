@@ -346,6 +346,8 @@ final class ServiceClusterTest {
       rig.servers.get(2).status = 200;
     }
 
+    // As the only group with a share, b3 would serve while it is ejected, and then lose its flows.
+    until("b3 is back", () -> backends("lb-split").allMatch(b -> b.state().equals("healthy")));
     update("lb-split", "split", "version=stable:0,canary:100");
     rig.untilRound(web, "b3");
     untilRound(outside, two, 9083, "b3");
