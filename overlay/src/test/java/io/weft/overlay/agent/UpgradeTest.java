@@ -19,6 +19,7 @@ import io.weft.overlay.registry.DockerInterfaces;
 import io.weft.overlay.registry.Grant;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.NetworkKind;
+import io.weft.overlay.registry.NetworkSetting;
 import io.weft.overlay.registry.cluster.ClusterCommands;
 import io.weft.overlay.registry.cluster.ClusterCommands.RaiseFeatureLevel;
 import io.weft.overlay.registry.hosts.HostCommands;
@@ -109,7 +110,10 @@ class UpgradeTest {
     founder.founds = true;
     founder.start();
     assertThat(founder.registry().created()).isFalse();
-    world.submit(1, INTERNAL.withDockerInterfaces(DockerInterfaces.TWO));
+    world.submit(
+        1,
+        INTERNAL.withSettings(
+            INTERNAL.settings().with(NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.TWO)));
     assertThat(founder.registry().network("back").orElseThrow().dockerInterfaces())
         .isEqualTo(DockerInterfaces.TWO);
   }

@@ -177,11 +177,11 @@ final class PathWalk {
   }
 
   private String details(Target target) {
-    var network = topology.networks().stream().filter(n -> n.id().equals(target.networkId()));
+
     return target.endpoint() == null
         ? ""
         : Stream.concat(
-                WeftLabels.describeLimits(target.endpoint(), network.findFirst()).stream(),
+                WeftLabels.describeLimits(target.endpoint(), topology.network(target)).stream(),
                 topology.describeIdentities(target).stream())
             .map(detail -> ", " + detail)
             .collect(Collectors.joining());

@@ -1,5 +1,6 @@
 package io.weft.node.resource.explain;
 
+import com.google.common.collect.Maps;
 import io.weft.gossip.Member;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 record Topology(
     NodeId self,
     List<Target> targets,
-    List<Network> networks,
+    Map<String, Network> networksById,
     List<Lease> leases,
     List<Service> services,
     String cluster,
@@ -49,7 +50,7 @@ record Topology(
     return new Topology(
         core.self().id(),
         targets,
-        List.copyOf(registry.networks()),
+        Maps.uniqueIndex(registry.networks(), Network::id),
         List.copyOf(registry.leases()),
         registry.services(),
         registry.cluster(),
@@ -155,7 +156,7 @@ record Topology(
   }
 
   Optional<Network> network(Target target) {
-    return networks.stream().filter(n -> n.id().equals(target.networkId())).findFirst();
+    return Optional.ofNullable(networksById.get(target.networkId()));
   }
 
   String networkName(Target target) {
@@ -163,15 +164,11 @@ record Topology(
   }
 
   String networkName(String id) {
-    return networks.stream()
-        .filter(n -> n.id().equals(id))
-        .map(Network::name)
-        .findFirst()
-        .orElse(id);
+    return Optional.ofNullable(networksById.get(id)).map(Network::name).orElse(id);
   }
 
   String networkId(Service service) {
-    return networks.stream()
+    return networksById.values().stream()
         .filter(n -> n.name().equals(service.network()))
         .findFirst()
         .orElseThrow()
@@ -217,7 +214,8 @@ record Topology(
    * Whether an address lies in a Weft network, but is neither assigned nor granted to an endpoint.
    */
   boolean isVacant(IpAddress address) {
-    return networks.stream().anyMatch(n -> n.kind() != NetworkKind.POOL && contains(n, address))
+    return networksById.values().stream()
+            .anyMatch(n -> n.kind() != NetworkKind.POOL && contains(n, address))
         && targets.stream()
             .noneMatch(
                 t ->

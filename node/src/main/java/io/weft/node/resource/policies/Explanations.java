@@ -1,5 +1,6 @@
 package io.weft.node.resource.policies;
 
+import com.google.common.collect.Maps;
 import io.weft.linux.ip.InvalidAddressException;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
@@ -36,7 +37,7 @@ record Explanations(
     List<EndpointRecord> endpoints,
     List<EndpointRecord> live,
     List<EndpointRecord> own,
-    List<Network> networks,
+    Map<String, Network> networksById,
     List<Service> services,
     @Nullable String podNetwork) {
   private static final int MIN_ID_PREFIX = 8;
@@ -50,7 +51,7 @@ record Explanations(
         byHost.stream().flatMap(List::stream).toList(),
         core.liveEndpoints().values().stream().flatMap(List::stream).toList(),
         core.ownRecords(),
-        core.registry().networks(),
+        Maps.uniqueIndex(core.registry().networks(), Network::id),
         core.registry().services(),
         core.policyAdmission().podNetwork());
   }
@@ -235,11 +236,8 @@ record Explanations(
   }
 
   String networkOf(EndpointRecord endpoint) {
-    return networks.stream()
-        .filter(n -> n.id().equals(endpoint.networkId()))
-        .map(Network::name)
-        .findFirst()
-        .orElse("");
+    Network network = networksById.get(endpoint.networkId());
+    return network == null ? "" : network.name();
   }
 
   private static Party party(

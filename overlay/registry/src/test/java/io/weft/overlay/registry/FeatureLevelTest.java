@@ -84,7 +84,8 @@ class FeatureLevelTest {
     for (RegistryCommand gated :
         List.of(
             toOne,
-            old.withDockerInterfaces(DockerInterfaces.AUTO),
+            old.withSettings(
+                old.settings().with(NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.AUTO)),
             new UpdateNetwork(
                 "old",
                 NetworkSettings.of(NetworkSetting.KIND, NetworkKind.INTERNAL)
@@ -129,7 +130,12 @@ class FeatureLevelTest {
         CreateNetwork.named("b")
             .withSettings(NetworkSettings.NONE.parse(NetworkSetting.INGRESS_BANDWIDTH, "1M"));
     for (RegistryCommand gated :
-        List.of(hide, limited.withDockerInterfaces(DockerInterfaces.HIDDEN))) {
+        List.of(
+            hide,
+            limited.withSettings(
+                limited
+                    .settings()
+                    .with(NetworkSetting.DOCKER_INTERFACES, DockerInterfaces.HIDDEN)))) {
       assertThat(commands.refused(gated).message()).contains("requires feature level 6");
     }
 
@@ -146,7 +152,9 @@ class FeatureLevelTest {
   void level7MovesTwoAndAutoToTheRouter() throws Exception {
     commands.done(RaiseFeatureLevel.to(6, commands.state));
     for (DockerInterfaces mode : DockerInterfaces.values()) {
-      commands.done(CreateNetwork.named(mode.text()).withDockerInterfaces(mode));
+      commands.done(
+          CreateNetwork.named(mode.text())
+              .withSettings(NetworkSettings.of(NetworkSetting.DOCKER_INTERFACES, mode)));
     }
     assertThat(restored("auto").dockerInterfaces()).isEqualTo(DockerInterfaces.AUTO);
 

@@ -153,9 +153,9 @@ public final class HealthController implements Controller {
     Map<String, Set<HealthCheck>> wanted = new TreeMap<>();
     for (Selection selection : selections) {
       Service service = selection.service();
-      for (EndpointRecord endpoint : local.records().values()) {
-        if (selection.selects(endpoint)) {
-          String id = endpoint.id();
+      for (var backend : selection.endpoints()) {
+        if (backend.host().equals(context.self)) {
+          String id = backend.endpoint().id();
           Set<HealthCheck> checks = wanted.computeIfAbsent(id, _ -> new LinkedHashSet<>());
           checks.add(service.balancing().health());
           if (service.settingOf(id).drained()) {

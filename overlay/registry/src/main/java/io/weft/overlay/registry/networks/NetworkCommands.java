@@ -123,10 +123,6 @@ public final class NetworkCommands {
       return copy(next -> next.composeKey = key);
     }
 
-    public CreateNetwork withDockerInterfaces(@Nullable DockerInterfaces interfaces) {
-      return withSettings(settings.with(DOCKER_INTERFACES, interfaces));
-    }
-
     public CreateNetwork withComposeOrigin(ComposeOrigin origin) {
       return copy(next -> next.composeOrigin = origin);
     }
