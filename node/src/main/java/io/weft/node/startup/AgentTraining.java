@@ -1,6 +1,7 @@
 package io.weft.node.startup;
 
 import io.weft.linux.ip.IpPrefix;
+import io.weft.linux.nftables.TableHolder;
 import io.weft.node.agent.AgentMain;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.Json;
@@ -80,6 +81,8 @@ public final class AgentTraining {
       var _ = client.members();
       String token = client.createToken(new TokenRequest(TOKEN_TTL_MILLIS, 1, null, null)).token();
       CliTraining.run("join", ADDRESS, "--token", token, "--config", joiner.toString());
+    } finally {
+      TableHolder.stopAll(); // it would outlive the training, and keep its namespace alive
     }
   }
 
