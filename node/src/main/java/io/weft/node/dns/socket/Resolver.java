@@ -10,6 +10,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.netns.NetworkNamespace;
@@ -164,6 +165,8 @@ public final class Resolver implements AutoCloseable {
     udp.config()
         .setRecvByteBufAllocator(
             new FixedRecvByteBufAllocator(Query.MAX_BYTES).maxMessagesPerRead(DATAGRAMS_PER_READ));
+    // Responses that leave together wake their client once.
+    udp.pipeline().addLast(new FlushConsolidationHandler());
     register(new Bootstrap().handler(new UdpHandler(pipeline)), udp);
     NioServerSocketChannel tcp =
         new NioServerSocketChannel(
