@@ -63,19 +63,6 @@ final class SocketTransport implements Transport {
     Receiver receiver = new Receiver(query);
     channel.pipeline().addLast(receiver);
     loop.eventLoop().register(channel);
-    channels.add(channel);
-    loop.forwards().add(owner, channel, () -> receiver.end(channel, Outcome.Failure.NO_SOCKET));
-    Runnable expire = () -> receiver.end(channel, Outcome.Failure.TIMEOUT);
-    Future<?> timeout = loop.eventLoop().schedule(expire, timeoutMillis, TimeUnit.MILLISECONDS);
-    CompletableFuture<Outcome> result = new CompletableFuture<>();
-    result.whenComplete((_, _) -> channel.close());
-    channel
-        .closeFuture()
-        .addListener(
-            _ -> {
-              timeout.cancel(false);
-              result.complete(receiver.outcome);
-            });
     // After a failed connect the write fails too, which closes the channel.
     channel
         .connect(server.server(), server.source())
@@ -84,6 +71,20 @@ final class SocketTransport implements Transport {
                 channel
                     .writeAndFlush(query.forwarded())
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+    // The bookkeeping overlaps with the server's work.
+    channels.add(channel);
+    loop.forwards().add(owner, channel, () -> receiver.result.complete(Outcome.Failure.NO_SOCKET));
+    Runnable expire = () -> receiver.result.complete(Outcome.Failure.TIMEOUT);
+    Future<?> timeout = loop.eventLoop().schedule(expire, timeoutMillis, TimeUnit.MILLISECONDS);
+    CompletableFuture<Outcome> result = receiver.result;
+    result.whenComplete((_, _) -> channel.close());
+    channel
+        .closeFuture()
+        .addListener(
+            _ -> {
+              timeout.cancel(false);
+              result.complete(Outcome.Failure.UNREACHABLE);
+            });
     return result;
   }
 
@@ -122,16 +123,11 @@ final class SocketTransport implements Transport {
 
   private static final class Receiver extends SimpleChannelInboundHandler<Object> {
     private final Query query;
-    private Outcome outcome = Outcome.Failure.UNREACHABLE;
+    private final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
     Receiver(Query query) {
       super(Object.class);
       this.query = query;
-    }
-
-    void end(Channel channel, Outcome result) {
-      outcome = result;
-      channel.close();
     }
 
     @Override
@@ -139,7 +135,7 @@ final class SocketTransport implements Transport {
       ByteBuf in = message instanceof DatagramPacket packet ? packet.content() : (ByteBuf) message;
       Response response = context.channel().isOpen() ? Response.read(query, in) : null;
       if (response != null) {
-        end(context.channel(), new Outcome.Responded(response));
+        result.complete(new Outcome.Responded(response));
       }
     }
 
