@@ -240,9 +240,12 @@ final class Connection extends Http2EventAdapter {
 
   /** Drops a client that keeps sending, such as pings, without reading the responses. */
   private static final class Guard extends ChannelInboundHandlerAdapter {
+    /** More than a large response queues, since Netty holds its data back while unwritable. */
+    private static final int MAX_BACKLOG_BYTES = 96 * 1_024;
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-      if (ctx.channel().isWritable()) {
+      if (ctx.channel().bytesBeforeWritable() < MAX_BACKLOG_BYTES) {
         ctx.fireChannelRead(bytes);
       } else {
         ReferenceCountUtil.release(bytes);

@@ -132,7 +132,10 @@ class ListenerTest {
     List<String> names = IntStream.range(0, 1_000).mapToObj("container-%012d"::formatted).toList();
     var svids = IntStream.range(0, 8).mapToObj(i -> Issued.svid("n" + i, null, names));
     try (var client = new Server(Issued.offer(svids.toArray(Grants.Svid[]::new))).spiffe()) {
-      assertThat(client.fetchX509Context().getX509Svids()).hasSize(8);
+      // The client's window updates race with the responses, which exceed the socket's buffer.
+      for (int i = 0; i < 100; i++) {
+        assertThat(client.fetchX509Context().getX509Svids()).hasSize(8);
+      }
     }
   }
 
