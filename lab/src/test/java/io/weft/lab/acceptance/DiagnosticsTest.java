@@ -345,7 +345,7 @@ final class DiagnosticsTest {
     lab.untilState(3, 2, "failed");
     assertBroken(QUERY, "member", "host2 is failed");
     Path manifest = lab.folder().resolve("weft.yaml");
-    Files.writeString(manifest, "networks: [{name: red}]");
+    Files.writeString(manifest, "networks: [{name: red, subnet: 10.60.0.0/16}]");
     assertThat(weft(0, "apply --adopt -f " + manifest)).contains("network red adopted");
     Files.writeString(manifest, "networks: []");
     until(
