@@ -86,8 +86,12 @@ final class RoutePlan {
     // A network may have been created after the advertisement; its traffic must stay encrypted.
     Predicate<IpPrefix> isNetwork =
         subnet ->
-            hosts.input().registry().networks().stream()
-                .anyMatch(other -> other.kind() != NetworkKind.POOL && other.overlaps(subnet));
+            hosts
+                .input()
+                .registry()
+                .subnets()
+                .overlapping(subnet)
+                .anyMatch(other -> other.kind() != NetworkKind.POOL);
     best.keySet().removeIf(isNetwork);
     Set<IpPrefix> unreachable =
         hosts.input().registry().routes().values().stream()

@@ -143,6 +143,17 @@ public final class PersistentMap<K, V> extends AbstractMap<K, V> {
     throw new IndexOutOfBoundsException(index);
   }
 
+  /** The greatest key below this one, or null. */
+  public @Nullable K lowerKey(K key) {
+    K found = null;
+    for (Node<K, V> node = root; node != null; ) {
+      boolean lower = order.compare(node.key, key) < 0;
+      found = lower ? node.key : found;
+      node = lower ? node.right : node.left;
+    }
+    return found;
+  }
+
   /** A copy of the entries from one key up to, but without, another. */
   public SortedMap<K, V> range(K from, K to) {
     SortedMap<K, V> found = new TreeMap<>(order);

@@ -20,6 +20,7 @@ import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.PolicyIndex;
+import io.weft.overlay.registry.Subnets;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.desired.LocalWorkload;
 import io.weft.vxlan.desired.PolicyDirection;
@@ -47,6 +48,7 @@ final class FlowNames {
   private final OwnAddresses own;
   private final PolicyIndex policies;
   private final List<Network> registered;
+  private final Subnets subnets;
   private final Map<String, List<PublishedAccess.Target>> published = new HashMap<>();
   private final Map<String, Optional<Origin>> origins = new HashMap<>();
 
@@ -73,6 +75,7 @@ final class FlowNames {
     networks = core.plannedNetworks();
     policies = core.policies();
     registered = core.registry().networks();
+    subnets = core.registry().subnets();
     for (NetworkEndpoints network : networks) {
       network
           .known()
@@ -92,18 +95,17 @@ final class FlowNames {
 
   /** The name of the network whose subnet has the address. */
   Optional<String> networkOf(InetAddress ip) {
-    return registered.stream()
-        .filter(network -> network.overlaps(IpPrefix.host(ip)))
-        .map(Network::name)
-        .findFirst();
+    return subnets.overlapping(IpPrefix.host(ip)).map(Network::name).findFirst();
   }
 
   /**
    * Whether the address is the Docker router's, which hides the host and docker-proxy's clients.
    */
   boolean isRouter(InetAddress ip) {
-    return registered.stream()
-        .anyMatch(network -> RouterAddresses.all(network.subnets()).contains(ip));
+    return ip.equals(RouterAddresses.LINK_LOCAL)
+        || subnets
+            .overlapping(IpPrefix.host(ip))
+            .anyMatch(network -> RouterAddresses.all(network.subnets()).contains(ip));
   }
 
   /**

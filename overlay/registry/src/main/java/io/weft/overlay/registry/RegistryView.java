@@ -45,6 +45,8 @@ public interface RegistryView {
 
   Optional<Network> networkByVni(int vni);
 
+  Subnets subnets();
+
   /** The IPv4 subnets of removed networks, each with the end of its quarantine. */
   Map<IpPrefix, Long> quarantinedSubnets();
 

@@ -131,6 +131,14 @@ class TablesPropertyTest {
     IpPrefix subnet = network(turn, "", 1).subnet();
     assertThat(table.overlaps(subnet))
         .isEqualTo(there.values().stream().anyMatch(n -> n.subnet().overlaps(subnet)));
+    for (int length : List.of(0, 13, 15, 16, 24, 32)) {
+      for (IpPrefix block :
+          List.of(IpPrefix.around(subnet.base(), length), IpPrefix.around(subnet.last(), length))) {
+        assertThat(table.subnets().overlapping(block))
+            .containsExactlyInAnyOrderElementsOf(
+                there.values().stream().filter(n -> n.overlaps(block)).toList());
+      }
+    }
     assertThat(table.overlapsRetired(subnet))
         .isEqualTo(gone.values().stream().anyMatch(r -> r.network().subnet().overlaps(subnet)));
     for (Network network : there.values()) {

@@ -169,9 +169,7 @@ public final class IdentityRules {
   }
 
   public static void removeAll(RegistryData data, Network network) {
-    data.identities.values().stream()
-        .filter(identity -> identity.network().equals(network.name()))
-        .forEach(identity -> remove(data, identity.name()));
+    data.identitiesByNetwork.get(network.name()).forEach(identity -> remove(data, identity.name()));
   }
 
   /** Keeps earlier roots too, whose certificates may still be in use. */

@@ -25,6 +25,7 @@ import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.RequiredKeys;
 import io.weft.overlay.registry.ResourceId;
 import io.weft.overlay.registry.Service;
+import io.weft.overlay.registry.Subnets;
 import io.weft.overlay.registry.Token;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.WorkloadIdentity;
@@ -233,6 +234,11 @@ public final class RegistryState implements RegistryView {
   }
 
   @Override
+  public Subnets subnets() {
+    return data.networks.subnets();
+  }
+
+  @Override
   public PolicyIndex policyIndex() {
     return data.policies;
   }
@@ -334,7 +340,7 @@ public final class RegistryState implements RegistryView {
 
   @Override
   public List<Service> services() {
-    return data.services.values().stream().toList();
+    return data.serviceList();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.weft.overlay.registry.state.Refusals;
 import io.weft.overlay.registry.state.RegistryData;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,8 +56,12 @@ public final class RouteRules {
           "network '%s' is of kind %s and cannot be routed; use an overlay network"
               .formatted(network.name(), network.kind().text()));
     }
-    Collection<Network> candidates =
-        data.networks.overlaps(route.subnet()) ? data.networks.all() : List.of();
+    List<Network> candidates =
+        data.networks
+            .subnets()
+            .overlapping(route.subnet())
+            .sorted(Comparator.comparing(Network::name))
+            .toList();
     Refused bad =
         defect(network, route.subnet(), route.metric(), candidates)
             .or(() -> conflict(data, route))

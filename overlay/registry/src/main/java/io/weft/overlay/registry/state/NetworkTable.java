@@ -5,6 +5,7 @@ import io.weft.overlay.ipam.BlockBag;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.RegistryChange;
 import io.weft.overlay.registry.RegistryLimits;
+import io.weft.overlay.registry.Subnets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -29,7 +30,7 @@ public final class NetworkTable {
   private final TreeMap<String, Retired> retired = new TreeMap<>();
   private final TreeMap<Integer, Retired> retiredByVni = new TreeMap<>();
   private final ExpiryQueue<String> quarantined = new ExpiryQueue<>();
-  private final BlockBag subnets = new BlockBag();
+  private Subnets subnets = Subnets.NONE;
   private final BlockBag retiredSubnets = new BlockBag();
 
   /** The used or quarantined VNIs, as offsets into the automatic range. */
@@ -116,11 +117,7 @@ public final class NetworkTable {
     byId.put(network.id(), network);
     byVni.put(network.vni(), network);
     mark(network.vni(), true);
-    subnets.add(network.subnet());
-    IpPrefix subnet6 = network.subnet6();
-    if (subnet6 != null) {
-      subnets.add(subnet6);
-    }
+    subnets = subnets.with(network);
   }
 
   /** Removes a network, and quarantines its subnet and VNI. */
@@ -135,11 +132,7 @@ public final class NetworkTable {
     byName.remove(network.name());
     byId.remove(network.id());
     byVni.remove(network.vni());
-    subnets.remove(network.subnet());
-    IpPrefix subnet6 = network.subnet6();
-    if (subnet6 != null) {
-      subnets.remove(subnet6);
-    }
+    subnets = subnets.without(network);
   }
 
   void addRetired(Retired gone) {
@@ -181,7 +174,11 @@ public final class NetworkTable {
 
   /** Whether the block overlaps a current network. */
   public boolean overlaps(IpPrefix block) {
-    return subnets.overlaps(block);
+    return subnets.overlapping(block).findAny().isPresent();
+  }
+
+  public Subnets subnets() {
+    return subnets;
   }
 
   /** Whether the block overlaps a quarantined IPv4 subnet. */

@@ -92,6 +92,8 @@ public final class RegistryData {
 
   public final NavigableMap<NodeId, Host> hosts = Collections.unmodifiableNavigableMap(hostsById);
   private @Nullable List<Host> hostList;
+  private PersistentMap<String, Service> listedServices = PersistentMap.empty();
+  private List<Service> serviceList = List.of();
   public final NetworkTable networks = new NetworkTable();
   public final LeaseTable leases = new LeaseTable();
   public final TreeMap<String, Token> tokens = new TreeMap<>();
@@ -118,6 +120,9 @@ public final class RegistryData {
   public PersistentMap<String, WorkloadIdentity> identities = PersistentMap.empty();
 
   public List<WorkloadRoot> workloadRoots = List.of();
+
+  public final GroupIndex<String, String, WorkloadIdentity> identitiesByNetwork =
+      new GroupIndex<>(() -> identities, identity -> List.of(identity.network()));
 
   public final GroupIndex<String, String, Service> servicesByNetwork =
       new GroupIndex<>(() -> services, service -> List.of(service.network()));
@@ -192,6 +197,16 @@ public final class RegistryData {
       hostList = List.copyOf(hosts.values());
     }
     return hostList;
+  }
+
+  /** The services by name. The list stays the same until one changes, so it compares quickly. */
+  @SuppressWarnings("ReferenceEquality")
+  public List<Service> serviceList() {
+    if (listedServices != services) {
+      serviceList = List.copyOf(services.values());
+      listedServices = services;
+    }
+    return serviceList;
   }
 
   /** Clears a removed resource's owner, so that a later resource of the same name is not pruned. */
