@@ -72,8 +72,8 @@ final class GatewayTest {
   void aConfiguredGatewayBlocksAChangeOfKindAndNeverOutlivesOne() {
     advertise(2, 100);
     world.run(5_000);
-    Answer<String> unused = new Answer<>();
-    world.get(1).put(new RequireUnused("blue", Purpose.KIND_CHANGE, unused));
+    Answer<List<String>> unused = new Answer<>();
+    world.get(1).put(new RequireUnused(List.of("blue"), Purpose.KIND_CHANGE, unused));
     assertThat(world.await(unused).refusal().message()).contains("withdraw the routes");
 
     world.submit(

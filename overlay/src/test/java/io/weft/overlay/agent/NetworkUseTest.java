@@ -39,15 +39,29 @@ final class NetworkUseTest {
     world.get(1).restart();
     world.run(20_000);
     assertRefused(false, "may be in use on host-3");
-    assertThat(check("blue", true).granted()).isEqualTo("blue");
-    assertThat(check("empty", false).granted()).isEqualTo("empty");
+    assertThat(check("blue", true).granted()).containsExactly("blue");
+    assertThat(check("empty", false).granted()).containsExactly("empty");
 
     world.get(3).start();
     world.run(20_000);
     assertRefused(true, "has 1 endpoints");
     world.await(world.detaching(3, endpoint.record().id())).granted();
     world.run(5_000);
-    assertThat(check("blue", false).granted()).isEqualTo("blue");
+    assertThat(check("blue", false).granted()).containsExactly("blue");
+  }
+
+  @Test
+  void oneUsedNetworkRefusesAListAndIsNamed() {
+    start(NetworkKind.OVERLAY);
+    world.submit(1, CreateNetwork.named("empty"));
+    LocalEndpoint endpoint = world.attached(3, "blue");
+    world.run(5_000);
+    List<String> networks = List.of("empty", "missing", "blue");
+    assertThat(check(networks, false).refusal().message()).startsWith("network blue has 1");
+
+    world.await(world.detaching(3, endpoint.record().id())).granted();
+    world.run(5_000);
+    assertThat(check(networks, false).granted()).isEqualTo(networks);
   }
 
   @Test
@@ -93,9 +107,13 @@ final class NetworkUseTest {
     world.submit(3, CreateNetwork.named("blue").ofKind(kind));
   }
 
-  private Answer<String> check(String network, boolean force) {
-    Answer<String> answer = new Answer<>();
-    world.get(1).put(new NetworkUseController.RequireUnused(network, force, answer));
+  private Answer<List<String>> check(String network, boolean force) {
+    return check(List.of(network), force);
+  }
+
+  private Answer<List<String>> check(List<String> networks, boolean force) {
+    Answer<List<String>> answer = new Answer<>();
+    world.get(1).put(new NetworkUseController.RequireUnused(networks, force, answer));
     return world.await(answer);
   }
 

@@ -1,6 +1,7 @@
 package io.weft.node.resource.manifests;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Lists;
 import io.weft.collect.Cancellation;
 import io.weft.gossip.MemberState;
 import io.weft.node.api.ApiException;
@@ -50,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code weft apply}, {@code diff} and {@code export}. */
 public final class ManifestResource {
+  /** Bounds one step of the control thread, which also sends the probes. */
+  private static final int NETWORKS_PER_CHECK = 128;
+
   private final CoreClient calls;
   private final NetworkResource networks;
   private final PolicyTests tests;
@@ -153,16 +157,10 @@ public final class ManifestResource {
 
   private List<RegistryCommand> plan(String owner, List<Difference> differences) {
     List<CreateService> services = new ArrayList<>();
+    List<String> pruned = new ArrayList<>();
     for (Difference difference : differences) {
       if (difference.after() == null && difference.before() instanceof Resource.OfNetwork) {
-        try {
-          var _ =
-              calls.<String>await(
-                  reply ->
-                      new NetworkUseController.RequireUnused(difference.id().name(), false, reply));
-        } catch (ApiException e) {
-          throw new ManifestException(difference.id(), "cannot be pruned: " + e.line());
-        }
+        pruned.add(difference.id().name());
       } else if (difference.changes(NetworkSetting.KIND)) {
         try {
           networks.beforeKindChange(difference.id().name());
@@ -173,6 +171,7 @@ public final class ManifestResource {
         services.add(service);
       }
     }
+    Lists.partition(pruned, NETWORKS_PER_CHECK).forEach(this::requireUnused);
     new PortConflicts(calls).requireFree(services);
     RegistryState copy = CoreClient.decode(calls.replica(ReplicaQueries::registryCopy));
     List<InetAddress> hosts =
@@ -192,6 +191,17 @@ public final class ManifestResource {
             throw new ManifestException(ResourceId.network(create.name()), e.line());
           }
         });
+  }
+
+  private void requireUnused(List<String> pruned) {
+    Cancellation.check();
+    try {
+      var _ =
+          calls.<List<String>>await(
+              reply -> new NetworkUseController.RequireUnused(pruned, false, reply));
+    } catch (ApiException e) {
+      throw new ApiException(ErrorKind.REFUSED, "a network cannot be pruned: " + e.line(), e);
+    }
   }
 
   private void submit(List<RegistryCommand> commands) {

@@ -189,10 +189,10 @@ public final class NetworkResource {
   /** Throws if the network is in use, because endpoints keep the routes that they started with. */
   public void beforeKindChange(String name) {
     var _ =
-        calls.<String>await(
+        calls.<List<String>>await(
             reply ->
                 new NetworkUseController.RequireUnused(
-                    name, NetworkUseController.Purpose.KIND_CHANGE, reply));
+                    List.of(name), NetworkUseController.Purpose.KIND_CHANGE, reply));
   }
 
   /** Throws if an endpoint may have started between the first check and the change. */
@@ -273,8 +273,9 @@ public final class NetworkResource {
       @Param(name = "network", description = "The network name or ID.") String network,
       @Param(name = "force", description = "Ignore hosts that do not respond.") boolean force) {
     return calls
-        .<String>ask(reply -> new NetworkUseController.RequireUnused(network, force, reply))
-        .thenCompose(name -> calls.submit(new NetworkCommands.RemoveNetwork(name)))
+        .<List<String>>ask(
+            reply -> new NetworkUseController.RequireUnused(List.of(network), force, reply))
+        .thenCompose(names -> calls.submit(new NetworkCommands.RemoveNetwork(names.getFirst())))
         .thenApply(NetworkResource::networkOf)
         .thenApply(removed -> view(removed, tunnelMtu(removed)));
   }

@@ -17,11 +17,15 @@ import io.weft.overlay.registry.NetworkKind;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.request.Refusal;
 import io.weft.overlay.request.Reply;
-import io.weft.security.identity.NodeId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,15 +48,15 @@ public final class NetworkUseController implements Controller {
   }
 
   /**
-   * Responds with the network's name if it is unused or does not exist.
+   * Responds with the networks' names if each is unused or does not exist.
    *
-   * @param network a name or ID
+   * @param networks names or IDs; they share one quorum read, and one step of the core
    */
-  public record RequireUnused(String network, Purpose purpose, Reply<String> reply)
+  public record RequireUnused(List<String> networks, Purpose purpose, Reply<List<String>> reply)
       implements HostInput {
-    /** Requests the check that precedes a network's removal. */
-    public RequireUnused(String network, boolean force, Reply<String> reply) {
-      this(network, force ? Purpose.FORCED_REMOVAL : Purpose.REMOVAL, reply);
+    /** Requests the check that precedes a removal. */
+    public RequireUnused(List<String> networks, boolean force, Reply<List<String>> reply) {
+      this(networks, force ? Purpose.FORCED_REMOVAL : Purpose.REMOVAL, reply);
     }
   }
 
@@ -69,7 +73,10 @@ public final class NetworkUseController implements Controller {
     // The quorum read reveals every lease.
     bus.on(
         RequireUnused.class,
-        request -> cluster.proposer().probe(() -> check(request), why -> noQuorum(request, why)));
+        request ->
+            cluster
+                .proposer()
+                .probe(() -> new Poll(request).begin(), why -> noQuorum(request, why)));
   }
 
   /**
@@ -87,16 +94,17 @@ public final class NetworkUseController implements Controller {
   }
 
   private void serve(RpcController.Request request) {
-    byte[] use = isUsedHere(new String(request.payload(), UTF_8)) ? USED : UNUSED;
+    byte[] use = usedHere().contains(new String(request.payload(), UTF_8)) ? USED : UNUSED;
     cluster.context().bus.deliver(new RpcController.Respond(request, use));
   }
 
-  private boolean isUsedHere(String networkId) {
-    return local.known().stream().anyMatch(endpoint -> uses(endpoint.record(), networkId));
-  }
-
-  private static boolean uses(EndpointRecord endpoint, String networkId) {
-    return endpoint.gateway() == null && endpoint.networkId().equals(networkId);
+  /** The IDs of the networks that have an endpoint here, other than a gateway. */
+  private Set<String> usedHere() {
+    return local.known().stream()
+        .map(endpoint -> endpoint.record())
+        .filter(endpoint -> endpoint.gateway() == null)
+        .map(EndpointRecord::networkId)
+        .collect(Collectors.toSet());
   }
 
   private static boolean isConfiguredGateway(EndpointRecord endpoint) {
@@ -104,49 +112,51 @@ public final class NetworkUseController implements Controller {
     return role != null && (role.pinned() || !role.routes().isEmpty() || role.exportTable() != 0);
   }
 
-  private void check(RequireUnused request) {
-    RegistryView view = cluster.replica().view();
-    view.networkById(request.network())
-        .or(() -> view.network(request.network()))
-        .ifPresentOrElse(
-            network -> new Poll(request, network).begin(),
-            () -> request.reply().done(request.network()));
-  }
+  private record Question(Host host, Network network) {}
 
-  /** One request. It ends at the first host that may use the network. */
+  /** One request. It ends at the first host that may use one of the networks. */
   private final class Poll {
     private final RequireUnused request;
-    private final Network network;
-    private final Queue<Host> waiting = new ArrayDeque<>();
+    private final List<String> names = new ArrayList<>();
+    private final Queue<Question> waiting = new ArrayDeque<>();
     private int inFlight;
     private boolean finished;
 
-    Poll(RequireUnused request, Network network) {
+    Poll(RequireUnused request) {
       this.request = request;
-      this.network = network;
     }
 
     void begin() {
-      NodeId self = cluster.context().self;
-      List<EndpointRecord> known =
+      RegistryView view = cluster.replica().view();
+      Map<String, List<EndpointRecord>> known =
           cluster
               .directory()
               .endpoints()
               .live()
-              .with(self, local.records())
+              .with(cluster.context().self, local.records())
               .byHost()
               .values()
               .stream()
               .flatMap(records -> records.values().stream())
-              .filter(endpoint -> endpoint.networkId().equals(network.id()))
-              .toList();
-      long endpoints = known.stream().filter(endpoint -> uses(endpoint, network.id())).count();
+              .collect(Collectors.groupingBy(EndpointRecord::networkId));
+      Set<String> usedHere = usedHere();
+      for (String name : request.networks()) {
+        Optional<Network> found = view.networkById(name).or(() -> view.network(name));
+        names.add(found.map(Network::name).orElse(name));
+        found.ifPresent(
+            n -> check(n, known.getOrDefault(n.id(), List.of()), usedHere.contains(n.id())));
+      }
+      advance();
+    }
+
+    private void check(Network network, List<EndpointRecord> known, boolean usedHere) {
+      long endpoints = known.stream().filter(endpoint -> endpoint.gateway() == null).count();
       if (endpoints > 0) {
         finish(
             "network %s has %d endpoints; detach them first ('weft endpoints')"
                 .formatted(network.name(), endpoints));
-      } else if (isUsedHere(network.id())) {
-        used("this host");
+      } else if (usedHere) {
+        used("this host", network);
       } else if (request.purpose() == Purpose.KIND_CHANGE
           && known.stream().anyMatch(NetworkUseController::isConfiguredGateway)) {
         finish(
@@ -154,25 +164,24 @@ public final class NetworkUseController implements Controller {
                 .formatted(network.name()));
       }
       RegistryView view = cluster.replica().view();
-      boolean canAsk = view.isAdmin(self);
-      for (Host host : possibleUsers(view)) {
+      boolean canAsk = view.isAdmin(cluster.context().self);
+      for (Host host : possibleUsers(view, network)) {
         if (cluster.directory().member(host.id()).filter(member -> member.present()).isEmpty()) {
-          unknown(host, "its agent is down or unreachable");
+          unknown(host, network, "its agent is down or unreachable");
         } else if (canAsk) {
-          waiting.add(host);
+          waiting.add(new Question(host, network));
         } else if (network.kind() == NetworkKind.POOL
             || !cluster.directory().hasRecordsOf(host.id())) {
-          unknown(host, "only an admin can ask it");
+          unknown(host, network, "only an admin can ask it");
         }
       }
-      advance();
     }
 
     /**
      * The hosts that may use the network. A recovery may have lost leases, so any host counts until
      * they are reclaimed.
      */
-    private List<Host> possibleUsers(RegistryView view) {
+    private List<Host> possibleUsers(RegistryView view, Network network) {
       return view.hosts().stream()
           .filter(host -> view.active(host.id()) && !host.id().equals(cluster.context().self))
           .filter(host -> view.isRecovering() || !view.leasesOf(network.id(), host.id()).isEmpty())
@@ -181,25 +190,26 @@ public final class NetworkUseController implements Controller {
 
     private void advance() {
       while (!finished && inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
-        ask(waiting.remove());
+        Question next = waiting.remove();
+        ask(next.host(), next.network());
       }
       if (inFlight == 0) {
         finish(null);
       }
     }
 
-    private void ask(Host host) {
+    private void ask(Host host, Network network) {
       inFlight++;
       Reply<byte[]> reply =
           Reply.of(
               use -> {
                 if (!Arrays.equals(use, UNUSED)) {
-                  used(host.name());
+                  used(host.name(), network);
                 }
                 completed();
               },
               refusal -> {
-                unknown(host, refusal.message());
+                unknown(host, network, refusal.message());
                 completed();
               });
       cluster
@@ -215,13 +225,13 @@ public final class NetworkUseController implements Controller {
       advance();
     }
 
-    private void used(String host) {
+    private void used(String host, Network network) {
       finish(
           "containers on %s hold addresses of network %s; stop them first"
               .formatted(host, network.name()));
     }
 
-    private void unknown(Host host, String cause) {
+    private void unknown(Host host, Network network, String cause) {
       if (request.purpose() == Purpose.KIND_CHANGE) {
         finish(
             "network %1$s may be in use on %2$s: %3$s; retry when that host can respond, or run 'weft node remove %2$s' if it is permanently gone"
@@ -239,7 +249,7 @@ public final class NetworkUseController implements Controller {
       }
       finished = true;
       if (error == null) {
-        request.reply().done(network.name());
+        request.reply().done(List.copyOf(names));
       } else {
         request.reply().refused(new Refusal(Refusal.Kind.REFUSED, error));
       }
