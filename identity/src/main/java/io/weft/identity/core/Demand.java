@@ -69,10 +69,13 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
 
   static Demand of(
       RegistryView registry, NodeId self, List<Service> services, Collection<LocalEndpoint> local) {
-    Map<String, List<WorkloadIdentity>> byNetwork = new TreeMap<>();
+    Map<String, Map<Map.Entry<String, String>, List<WorkloadIdentity>>> byNetwork = new TreeMap<>();
     Map<String, List<String>> namesByIdentity = new TreeMap<>();
     for (WorkloadIdentity identity : registry.identities().values()) {
-      byNetwork.computeIfAbsent(identity.network(), _ -> new ArrayList<>()).add(identity);
+      byNetwork
+          .computeIfAbsent(identity.network(), _ -> new HashMap<>())
+          .computeIfAbsent(identity.selector().labels().firstEntry(), _ -> new ArrayList<>())
+          .add(identity);
       if (identity.permits(registry, self)) {
         namesByIdentity.put(identity.name(), new ArrayList<>());
       }
@@ -82,7 +85,7 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
       // By ID, since a new network may have the name of the endpoint's.
       String network =
           registry.networkById(endpoint.record().networkId()).map(n -> n.name()).orElse("");
-      List<WorkloadIdentity> candidates = byNetwork.get(network);
+      var candidates = byNetwork.get(network);
       if (candidates != null
           && !endpoint.netns().isEmpty()
           && endpoint.record().gateway() == null) {
@@ -142,15 +145,19 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
         && now.identity.selector().equals(then.identity.selector());
   }
 
+  /** The candidates are keyed by their selector's first label, or by null if it has none. */
   private static List<String> selecting(
-      List<WorkloadIdentity> candidates, String network, Map<String, String> labels) {
-    List<String> names = new ArrayList<>();
-    for (WorkloadIdentity identity : candidates) {
-      if (identity.selects(network, labels)) {
-        names.add(identity.name());
-      }
-    }
-    return names;
+      Map<Map.Entry<String, String>, List<WorkloadIdentity>> candidates,
+      String network,
+      Map<String, String> labels) {
+    return Stream.concat(
+            candidates.getOrDefault(null, List.of()).stream(),
+            labels.entrySet().stream()
+                .flatMap(label -> candidates.getOrDefault(label, List.of()).stream()))
+        .filter(identity -> identity.selects(network, labels))
+        .map(WorkloadIdentity::name)
+        .sorted()
+        .toList();
   }
 
   private static List<String> namesOf(LocalEndpoint endpoint) {

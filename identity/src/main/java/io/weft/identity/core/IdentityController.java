@@ -72,6 +72,7 @@ public final class IdentityController implements Controller {
   private Bundle bundle = Bundle.of(List.of());
   private @Nullable Grants grants;
   private long seenIndex = -1;
+  private long inFlight;
   private boolean changed;
   private long dueNanos = Long.MAX_VALUE;
 
@@ -143,6 +144,7 @@ public final class IdentityController implements Controller {
       long nowMillis = cluster.localCa().now().toEpochMilli();
       dueNanos = context.inMillis(MAX_SLEEP_MILLIS);
       wakeAt(bundle.nextChangeMillis(nowMillis), nowMillis);
+      inFlight = renewals.values().stream().filter(renewal -> renewal.requesting).count();
       demand.permitted().forEach((name, need) -> review(need, renewal(name), nowMillis));
       publish(nowMillis);
     }
@@ -200,10 +202,9 @@ public final class IdentityController implements Controller {
                 || bundle.renewalMillis(held) <= nowMillis
                 || !held.hasLifetime(need.identity().lifetimeMillis())
                 || !held.names().equals(need.dns().names));
-    if (renewal.review(due)
-        && !bundle.roots().isEmpty()
-        && renewals.values().stream().filter(other -> other.requesting).count() < MAX_IN_FLIGHT) {
+    if (renewal.review(due) && !bundle.roots().isEmpty() && inFlight < MAX_IN_FLIGHT) {
       request(need, renewal);
+      inFlight += renewal.requesting ? 1 : 0;
     }
     dueNanos = Math.min(dueNanos, renewal.nextDeadlineNanos());
   }

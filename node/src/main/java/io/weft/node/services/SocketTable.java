@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads the sockets of the calling thread's network namespace. */
@@ -94,7 +96,8 @@ public final class SocketTable {
   }
 
   static boolean hasUdpListener(int port) throws IOException {
-    return any("udp", row -> row.port() == port && row.state() == UNCONNECTED);
+    Predicate<Row> listens = row -> row.port() == port && row.state() == UNCONNECTED;
+    return anyIn("udp", listens) || anyIn("udp6", listens);
   }
 
   /**
@@ -127,14 +130,21 @@ public final class SocketTable {
   }
 
   private static long netAccepts() throws IOException {
+    Map<String, Long> counters = tcpCounters();
+    return counters.getOrDefault("PassiveOpens", 0L) - counters.getOrDefault("ActiveOpens", 0L);
+  }
+
+  /** The counters cover both IP versions. */
+  private static Map<String, Long> tcpCounters() throws IOException {
     // A line of names precedes the line of values.
     List<List<String>> tcp =
         Files.readAllLines(TABLES.resolve("snmp")).stream()
             .filter(line -> line.startsWith("Tcp:"))
             .map(line -> List.of(line.split(" ", -1)))
             .toList();
-    return Long.parseLong(tcp.getLast().get(tcp.getFirst().indexOf("PassiveOpens")))
-        - Long.parseLong(tcp.getLast().get(tcp.getFirst().indexOf("ActiveOpens")));
+    return IntStream.range(1, tcp.getFirst().size())
+        .boxed()
+        .collect(Collectors.toMap(tcp.getFirst()::get, i -> Long.parseLong(tcp.getLast().get(i))));
   }
 
   /** Omits connections within the namespace. Throws if there are too many peers to hold. */
@@ -143,8 +153,7 @@ public final class SocketTable {
     Set<TcpPeer> peers = new HashSet<>();
     // Each table lists its listeners first.
     boolean overflow =
-        any(
-            "tcp",
+        anyTcp(
             row -> {
               if (row.state() == LISTEN) {
                 listening.add(row.port());
@@ -180,11 +189,7 @@ public final class SocketTable {
           return flows.size() >= MAX_FLOWS;
         };
     try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(netns))) {
-      var _ =
-          namespace.call(
-              () ->
-                  (hasTcp("sockstat") && anyIn("tcp", collect))
-                      || (hasTcp("sockstat6") && anyIn("tcp6", collect)));
+      var _ = namespace.call(() -> anyTcp(collect));
     }
     return flows;
   }
@@ -213,16 +218,10 @@ public final class SocketTable {
     return IpAddress.ofBytes(bytes.array()).toInetAddress();
   }
 
-  /** Whether one IP version has TCP sockets. Even an empty table takes milliseconds to list. */
-  private static boolean hasTcp(String counters) throws IOException {
-    Path file = TABLES.resolve(counters);
-    return Files.exists(file)
-        && Files.readAllLines(file).stream()
-            .noneMatch(line -> line.matches("TCP6?: inuse 0( .*)?"));
-  }
-
-  private static boolean any(String protocol, Predicate<Row> wanted) throws IOException {
-    return anyIn(protocol, wanted) || anyIn(protocol + "6", wanted);
+  /** Skips a namespace without connections: even an empty table takes milliseconds to list. */
+  private static boolean anyTcp(Predicate<Row> wanted) throws IOException {
+    return tcpCounters().getOrDefault("CurrEstab", 1L) != 0
+        && (anyIn("tcp", wanted) || anyIn("tcp6", wanted));
   }
 
   private static boolean anyIn(String table, Predicate<Row> wanted) throws IOException {

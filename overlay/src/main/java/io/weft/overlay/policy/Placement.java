@@ -51,6 +51,7 @@ public final class Placement {
   private final Map<String, Network> networks = new HashMap<>();
   private final Map<String, List<IpPrefix>> subnets = new HashMap<>();
   private final List<Service> services;
+  private final Map<String, List<PublishedAccess.Target>> targets = new HashMap<>();
   private final List<Site> sites;
   private final Map<String, Place> places = new HashMap<>();
   private final Map<String, List<GatewayRole>> gateways = new HashMap<>();
@@ -302,7 +303,9 @@ public final class Placement {
   /** The ports of an endpoint that a service's published ports lead to. */
   Ports servicePorts(EndpointRecord endpoint) {
     return Ports.of(
-        PublishedAccess.targets(services, networkName(endpoint)).stream()
+        targets
+            .computeIfAbsent(networkName(endpoint), name -> PublishedAccess.targets(services, name))
+            .stream()
             .filter(target -> target.backends().matches(endpoint.labels()))
             .map(PublishedAccess.Target::number)
             .toList());

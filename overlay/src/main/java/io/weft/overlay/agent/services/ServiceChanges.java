@@ -7,6 +7,7 @@ import io.weft.overlay.planner.NetworkEndpoints;
 import io.weft.overlay.planner.PlacedEndpoint;
 import io.weft.overlay.records.ClusterEndpoints;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.service.Selections;
 import io.weft.overlay.service.Selections.Selection;
 import io.weft.security.identity.NodeId;
@@ -33,6 +34,7 @@ final class ServiceChanges {
   /** This host's endpoints, which are clients even if no service selects them. */
   private List<Object> clients = List.of();
 
+  private PolicyIndex policies = PolicyIndex.EMPTY;
   private Set<String> dirty = new TreeSet<>();
   private boolean everything;
   private boolean localChanged;
@@ -76,6 +78,7 @@ final class ServiceChanges {
       // Without services nobody calls again, and old snapshots would only hold memory.
       endpoints = ClusterEndpoints.NONE;
       networks = List.of();
+      policies = PolicyIndex.EMPTY;
       settings = List.of();
       clients = List.of();
       everything = true;
@@ -84,7 +87,6 @@ final class ServiceChanges {
     List<Object> now =
         List.of(
             cluster.directory().ownLabels(),
-            cluster.replica().policies(),
             plans.unreachablePeers(),
             plans.networks().stream().map(n -> List.of(n.id(), n.known())).toList());
     List<Object> own =
@@ -105,6 +107,14 @@ final class ServiceChanges {
                   holderChanged(holder);
                 });
       }
+    }
+    if (!policies.equals(cluster.replica().policies())) {
+      policies = cluster.replica().policies();
+      // Only a published port checks its clients against policy.
+      selections.all().stream()
+          .map(Selection::service)
+          .filter(service -> service.balancing().publishes())
+          .forEach(service -> dirty.add(service.name()));
     }
     settings = now;
     endpoints = known;

@@ -54,6 +54,10 @@ public record FilterNetwork(
   /** An endpoint of this host, and the identity that policies see. */
   public record Port(LocalPort port, Identity identity) {}
 
+  public FilterNetwork {
+    policies = IndexedPolicies.of(policies);
+  }
+
   /** A network in which no policy selects a remote endpoint. */
   public FilterNetwork(
       int vni,
@@ -126,8 +130,9 @@ public record FilterNetwork(
 
   /** The policies that isolate a local endpoint in one direction. */
   public List<FilterPolicy> selecting(Port port, PolicyDirection direction) {
-    return policies.stream()
-        .filter(p -> p.direction() == direction && port.identity().groups().contains(p.group()))
+    return IndexedPolicies.of(policies)
+        .selecting(port.identity().groups())
+        .filter(policy -> policy.direction() == direction)
         .toList();
   }
 }
