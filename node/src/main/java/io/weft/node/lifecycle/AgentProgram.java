@@ -16,7 +16,9 @@ public record AgentProgram(List<String> agentPrefix, List<String> shortPrefix) {
   private static final List<String> AGENT_FLAGS =
       List.of(
           "-Xms16m",
-          "-Xmn8m",
+          "-XX:NewSize=8m",
+          "-XX:MaxNewSize=96m",
+          "-XX:NewRatio=5",
           "-Xmx1g",
           "-XX:CompileThresholdScaling=4",
           "-XX:MinHeapFreeRatio=10",
