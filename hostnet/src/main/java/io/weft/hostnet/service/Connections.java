@@ -80,6 +80,10 @@ final class Connections {
     applied = networks;
   }
 
+  boolean isPurging() {
+    return !purges.isEmpty();
+  }
+
   /** Why some stale entries remain. */
   List<ApplyFailure> failures() {
     while (!purges.isEmpty() && purges.element().isDone()) {

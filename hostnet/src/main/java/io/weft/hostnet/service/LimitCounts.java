@@ -129,6 +129,10 @@ final class LimitCounts {
         .flatMap(n -> n.clients().keySet().stream().map(ip -> new Census.Client(n.vni(), ip)));
   }
 
+  boolean isCounting() {
+    return !sets.isEmpty() && scan != null;
+  }
+
   /** Asks for a recount. */
   void schedule() {
     due = true;

@@ -78,10 +78,10 @@ public final class ServiceManager implements Manager {
     return Degradation.fail("services-incomplete", "services cannot be updated: " + cause);
   }
 
-  /** Services have background purges, scans and proxies, whose results only a pass collects. */
+  /** Only a pass collects the results of background purges and scans. */
   @Override
   public boolean guard() {
-    return !idle;
+    return connections.isPurging() || counts.isCounting();
   }
 
   @Override

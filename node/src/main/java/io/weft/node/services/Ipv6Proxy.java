@@ -88,6 +88,12 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
         "remove the cause, or publish on 0.0.0.0 to serve only IPv4");
   }
 
+  /** Only a pass finds out that the proxy is full. */
+  @Override
+  public boolean guard() {
+    return !applied.isEmpty();
+  }
+
   @Override
   public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
     Map<ProxyFlows.Port, Frontend> wanted = desired.services().map(this::ports).orElse(applied);

@@ -66,6 +66,7 @@ public final class DockerService implements AutoCloseable {
   private final ControlLoop engineLoop = new ControlLoop("weft-docker", this::reconcileEngine);
   private final ControlLoop tableLoop =
       new ControlLoop("weft-docker-containers", this::reconcileTable);
+  private final AtomicBoolean networksChanged = new AtomicBoolean(true);
   private final AtomicBoolean tableChanged = new AtomicBoolean(true);
 
   private final ControlPlane control;
@@ -91,6 +92,7 @@ public final class DockerService implements AutoCloseable {
 
   private volatile @Nullable HttpExchange events;
   private volatile boolean closed;
+  private boolean mirrored;
   private boolean orphansSettled;
   private boolean tableSettled;
   private boolean auditDue;
@@ -179,8 +181,13 @@ public final class DockerService implements AutoCloseable {
 
   /** Asks for a pass without blocking. */
   public void changed() {
-    engineLoop.wake();
+    networksChanged();
     containersChanged();
+  }
+
+  private void networksChanged() {
+    networksChanged.set(true);
+    engineLoop.wake();
   }
 
   private void containersChanged() {
@@ -190,6 +197,7 @@ public final class DockerService implements AutoCloseable {
 
   /** Completes once the engine has Weft's current networks, or soon if it is slow or down. */
   public CompletableFuture<Boolean> flush() {
+    networksChanged.set(true);
     return engineLoop.request().completeOnTimeout(false, FLUSH_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -223,6 +231,7 @@ public final class DockerService implements AutoCloseable {
           follower.resync();
           events = stream;
           control.event("docker-connected", "docker", "the engine's API is available");
+          networksChanged.set(true);
           engineLoop.wakeInFull();
           Thread.ofPlatform().name("weft-docker-starts").daemon().start(failedStarts::retry);
           for (String line; !closed && (line = stream.readLine(Integer.MAX_VALUE)) != null; ) {
@@ -254,7 +263,7 @@ public final class DockerService implements AutoCloseable {
     if (event.container().isEmpty()
         || networks.awaitsContainers()
         || gateway.problem().isPresent()) {
-      engineLoop.wake();
+      networksChanged();
     }
   }
 
@@ -262,8 +271,11 @@ public final class DockerService implements AutoCloseable {
     if (events == null) {
       return true;
     }
-    boolean mirrored = networks.reconcile();
     auditDue |= full && follower.takeAudit();
+    if (networksChanged.getAndSet(false) || auditDue || !mirrored || networks.awaitsContainers()) {
+      mirrored = false; // in case of an exception
+      mirrored = networks.reconcile();
+    }
     if (auditDue || !full || gateway.problem().isPresent()) {
       gateway.reconcile();
     }
