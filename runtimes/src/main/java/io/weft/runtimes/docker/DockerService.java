@@ -272,7 +272,7 @@ public final class DockerService implements AutoCloseable {
       return true;
     }
     auditDue |= full && follower.takeAudit();
-    if (networksChanged.getAndSet(false) || auditDue || !mirrored || networks.awaitsContainers()) {
+    if (networksChanged.getAndSet(false) || auditDue || !mirrored || networks.hasUnfinishedWork()) {
       mirrored = false; // in case of an exception
       mirrored = networks.reconcile();
     }

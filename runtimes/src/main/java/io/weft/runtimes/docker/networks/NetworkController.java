@@ -57,6 +57,7 @@ public final class NetworkController {
   private volatile Map<String, String> problems = Map.of();
 
   private volatile boolean occupied;
+  private volatile boolean postponed;
   private volatile Map<String, List<IpAddress>> gateways = Map.of();
   private volatile long replacingUntilNanos = System.nanoTime();
 
@@ -128,6 +129,11 @@ public final class NetworkController {
     return occupied || !problems.isEmpty();
   }
 
+  /** Whether a later pass has work even if no event comes. Thread-safe. */
+  public boolean hasUnfinishedWork() {
+    return postponed || awaitsContainers();
+  }
+
   /** The gateways that the engine reports for a Weft network, as last listed. Thread-safe. */
   public List<InetAddress> gatewaysOf(String networkId) {
     return gateways.entrySet().stream()
@@ -159,11 +165,16 @@ public final class NetworkController {
     List<EngineNetwork> listed = new ArrayList<>(engine.networks());
     List<EngineNetwork> stale = new ArrayList<>();
     Map<String, String> found = new TreeMap<>();
+    boolean unconfirmed = false;
     for (EngineNetwork docker : listed) {
       try {
         // The replica may lag after a restart, so a removal needs a quorum read.
-        if (docker.usesWeftIpam() && !bind(docker) && control.confirm() && !bind(docker)) {
-          stale.add(docker);
+        if (docker.usesWeftIpam() && !bind(docker)) {
+          if (!control.confirm()) {
+            unconfirmed = true;
+          } else if (!bind(docker)) {
+            stale.add(docker);
+          }
         }
         requireSameKind(docker.id());
       } catch (ApiException | IllegalArgumentException e) {
@@ -178,6 +189,7 @@ public final class NetworkController {
     for (String id : unlisted.overdue(List.copyOf(missing))) {
       bindings.set(id, null);
     }
+    postponed = unconfirmed || !missing.isEmpty();
     gateways =
         listed.stream()
             .filter(docker -> bindings.all().containsKey(docker.id()))

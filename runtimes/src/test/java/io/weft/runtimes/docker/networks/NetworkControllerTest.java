@@ -48,9 +48,21 @@ class NetworkControllerTest {
     rig.control.quorum = false;
     rig.networks.reconcile();
     assertThat(rig.engine.names()).containsExactly("blue");
+    assertThat(rig.networks.hasUnfinishedWork()).isTrue();
     rig.control.quorum = true;
     rig.networks.reconcile();
     assertThat(rig.engine.names()).isEmpty();
+  }
+
+  @Test
+  void aMirrorThatVanishedWithoutAnEventNeedsAnotherPass() throws IOException {
+    rig.control.commit(createNetwork("blue", SUBNET));
+    rig.networks.reconcile();
+    assertThat(rig.networks.hasUnfinishedWork()).isFalse();
+    rig.engine.networks.clear();
+    rig.networks.reconcile();
+    assertThat(rig.engine.names()).isEmpty();
+    assertThat(rig.networks.hasUnfinishedWork()).isTrue();
   }
 
   @Test
