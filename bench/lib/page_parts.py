@@ -24,6 +24,7 @@ class Part(NamedTuple):
     smoke: str = ""
     version: str = ""  # a command that prints the other program's version
     chart: str = ""  # a file that the command leaves in $RESULTS
+    page: str = "docs/benchmarks.md"
 
 
 def find(pattern: str, text: str) -> tuple[str, ...]:
@@ -186,5 +187,5 @@ PARTS = {
     "registry": Part(registry, "bench/cluster/registry --clients 16,64", smoke="--runs 1 --seconds 1 --before 1",
                      version="etcd --version"),
     "scale": Part(scale, 'bench/simulation/scale --results "$RESULTS"', "100 1000", "65", chart="scale.svg"),
-    "heal": Part(heal, "bench/cluster/heal", "10 20", "2 --seconds 2"),
+    "heal": Part(heal, "bench/cluster/heal", "10 20", "2 --seconds 2", page="design/simulator.md"),
 }

@@ -72,7 +72,7 @@ stage() ( # DIR PLUGIN [SITE]: lays out this checkout's build as a prefix, for i
     mkdir -p share/weft && cp -R "$packaging/monitoring" "$packaging/weft.schema.json" share/weft &&
     cp -R "$packaging/lib/." lib && cp -R "$dist/lib" lib/weft || exit
   install -D "$2" lib/cni/weft && install -D "$2" lib/netavark/weft || exit
-  [ ! -d "$home/docs" ] || (cd "$home" && find docs -name '*.md' -exec cp --parents -t "$1/share/weft" {} +) || exit
+  [ ! -d "$home/docs" ] || (cd "$home" && find docs '(' -name '*.md' -o -name '*.json' ')' -exec cp --parents -t "$1/share/weft" {} +) || exit
   [ -z "${3:-}" ] || { mkdir -p share/doc/weft && cp -R "$3" share/doc/weft/html; } || exit
   [ ! -f "$dist/agent-jars" ] || cp "$dist/agent-jars" lib/weft || exit
   "$jdk/bin/java" $short_flags $common_flags -cp "$dist/lib/*" io.weft.node.cli.ShareFiles share >/dev/null &&

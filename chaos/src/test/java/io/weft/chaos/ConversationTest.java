@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("netns")
 final class ConversationTest {
-  /** With BBR a stream paused for 15 s after a heal, by itself (docs/internals/chaos.md). */
+  /** With BBR a stream paused for 15 s after a heal, by itself (design/chaos.md). */
   @Test
   void streamsUseRenoWhateverTheMachineDoes() throws InterruptedException {
     Needs.netns();

@@ -45,8 +45,7 @@ public final class PlantedMethods {
   }
 
   /**
-   * In the host's namespace, where nothing keeps its frames from the wire
-   * (docs/internals/data-plane.md).
+   * In the host's namespace, where nothing keeps its frames from the wire (design/data-plane.md).
    */
   public static void create(Kernel host, VxlanSpec spec) {
     host.createVxlan(spec);

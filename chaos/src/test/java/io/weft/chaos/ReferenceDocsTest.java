@@ -18,20 +18,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps docs/reference in sync with the code. Only this module sees every CLI command. */
+/** Keeps docs/reference in sync with the code. */
 class ReferenceDocsTest {
   private static final Path ROOT = Path.of("..");
   private static final Path REFERENCE = ROOT.resolve("docs/reference");
-
-  @Test
-  void theCliReferenceMatchesTheHelpTexts() throws IOException {
-    assertCurrent("cli.md", CliReference.markdown());
-  }
-
-  @Test
-  void theApiReferenceMatchesTheOpenApiDocument() throws IOException {
-    assertCurrent("api.md", ApiReference.markdown());
-  }
 
   @Test
   void theEventsPageListsExactlyTheEventTypesInTheSource() throws IOException {
@@ -90,16 +80,6 @@ class ReferenceDocsTest {
               .isNotEmpty()
               .isSubsetOf(listed);
         });
-  }
-
-  private static void assertCurrent(String name, String generated) throws IOException {
-    Path page = REFERENCE.resolve(name);
-    if ("1".equals(System.getenv("WEFT_UPDATE_DOCS"))) {
-      Files.writeString(page, generated);
-    }
-    assertThat(page)
-        .as("run this test with WEFT_UPDATE_DOCS=1 to regenerate")
-        .hasContent(generated);
   }
 
   /** The code spans in the first column of a page's tables. */

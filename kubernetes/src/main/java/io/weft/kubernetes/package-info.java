@@ -1,4 +1,4 @@
-/** The agent's Kubernetes mode; see docs/internals/kubernetes.md. */
+/** The agent's Kubernetes mode; see design/kubernetes.md. */
 @NullMarked
 package io.weft.kubernetes;
 

@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * A loop-mounted ext4 on one agent's data directory. It can stall or lose unsynced writes without
- * affecting the machine (docs/internals/chaos.md).
+ * affecting the machine (design/chaos.md).
  */
 record LabDisk(Path directory) {
   /** The size of the disk image, which is a sparse file. */

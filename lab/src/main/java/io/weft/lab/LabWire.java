@@ -148,8 +148,7 @@ final class LabWire {
 
   /**
    * Captures underlay traffic. Kernel ESP decrypts in place, in pages shared with the capture and
-   * with netem's duplicates. So such hosts get copies during a plaintext search
-   * (docs/internals/chaos.md).
+   * with netem's duplicates. So such hosts get copies during a plaintext search (design/chaos.md).
    */
   WireView listen(byte[] sought, long millis) {
     LabState state = store.state();

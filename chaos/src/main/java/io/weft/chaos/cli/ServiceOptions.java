@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for running against an existing cluster (docs/internals/chaos.md). */
+/** Options for running against an existing cluster (design/chaos.md). */
 final class ServiceOptions {
   /** The backend name in the plan of a run on a live cluster. */
   static final String BACKEND = "service";

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run's access to an existing cluster (docs/internals/chaos.md).
+ * A run's access to an existing cluster (design/chaos.md).
  *
  * @param sockets absolute paths, one per agent
  * @param nodes their identities at the start of the run; empty until then

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Tests fencing (docs/internals/registry.md): a frozen host is evicted, its block is reassigned,
- * and it resumes. It must stay out and say so, and then joins as a new host.
+ * Tests fencing (design/registry.md): a frozen host is evicted, its block is reassigned, and it
+ * resumes. It must stay out and say so, and then joins as a new host.
  */
 final class EvictionNemesis implements HostsNemesis {
   /**

@@ -10,8 +10,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Gives hosts a firewall that drops forwarded packets, as Docker does, and flushes it once Weft has
- * added its rule. The flush also removes the {@code kernel} driver's guard
- * (docs/internals/data-plane.md).
+ * added its rule. The flush also removes the {@code kernel} driver's guard (design/data-plane.md).
  */
 final class FirewallNemesis implements HostsNemesis {
   private static final String SEES_BRIDGES =

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/**
- * Drops, duplicates, delays and reorders some hosts' packets with netem (docs/internals/chaos.md).
- */
+/** Drops, duplicates, delays and reorders some hosts' packets with netem (design/chaos.md). */
 final class NetemNemesis implements HostsNemesis {
   /**
    * The probe burst limit. Most bursts show each effect, so its absence from this many is

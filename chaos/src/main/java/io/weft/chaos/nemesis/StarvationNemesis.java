@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Starves agents of CPU, as a quota would (docs/internals/chaos.md). Unlike frozen agents, they
- * respond late and build a backlog.
+ * Starves agents of CPU, as a quota would (design/chaos.md). Unlike frozen agents, they respond
+ * late and build a backlog.
  */
 final class StarvationNemesis implements HostsNemesis {
   private static final int LEAST_AWAKE_MILLIS = 1;

@@ -1,4 +1,4 @@
-/** Runs against an existing cluster, which must be left unchanged (docs/internals/chaos.md). */
+/** Runs against an existing cluster, which must be left unchanged (design/chaos.md). */
 @NullMarked
 package io.weft.chaos.service;
 

@@ -71,7 +71,7 @@ public final class Conversation implements AutoCloseable {
 
   /**
    * Selects Reno congestion control, which is always available. BBR infers a low bandwidth from a
-   * segment that a fault delayed, and stalls long after the heal (docs/internals/chaos.md).
+   * segment that a fault delayed, and stalls long after the heal (design/chaos.md).
    */
   private static void takePlainTcp() {
     try {

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * Impairs a host's packets without dropping any (docs/internals/chaos.md). If this process dies,
- * packets pass unchanged.
+ * Impairs a host's packets without dropping any (design/chaos.md). If this process dies, packets
+ * pass unchanged.
  */
 public final class Shim implements AutoCloseable {
   /** The name of this mechanism in the history. */

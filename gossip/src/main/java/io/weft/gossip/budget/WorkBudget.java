@@ -3,7 +3,7 @@ package io.weft.gossip.budget;
 /**
  * One host's allowance for the work that failures cause, shared by all peers. While the host waits
  * for CPU time or has a backlog of inputs, its timeouts lengthen and the allowance shrinks
- * (docs/internals/overload.md).
+ * (design/overload.md).
  */
 public final class WorkBudget {
   public static final int MAX_STRETCH = 16;

@@ -102,9 +102,9 @@ final class LocalMember {
       case YIELD ->
           emitUpdated(
               step,
-              "another process is using this node's identity at "
+              "another process is using this node's key at "
                   + item.address()
-                  + ", so this one yields; give each a unique identity");
+                  + ", so this one yields; give each a unique key");
     }
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Injects forged, stale or reordered messages into real cores, which scenario files cannot express
- * (docs/internals/simulator.md).
+ * (design/simulator.md).
  */
 final class Hearsay {
   /** No counter on the wire is higher. */

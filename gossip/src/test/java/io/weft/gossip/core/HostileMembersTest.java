@@ -239,7 +239,7 @@ class HostileMembersTest {
     clone.join(Cluster.address(1));
     cluster.seconds(20);
     assertThat(clone.events)
-        .filteredOn(e -> e.cause().contains("another process is using this node's identity"))
+        .filteredOn(e -> e.cause().contains("another process is using this node's key"))
         .hasSize(1);
     original.kill();
     cluster.seconds(60);

@@ -1,4 +1,4 @@
-/** Enforces network policy and source checks on the host; see docs/internals/policy.md. */
+/** Enforces network policy and source checks on the host; see design/policy.md. */
 @NullMarked
 package io.weft.hostnet.policy;
 

@@ -1,7 +1,4 @@
-/**
- * The namespace that stands in for Docker containers on docker_gwbridge. See
- * docs/internals/router.md.
- */
+/** The namespace that stands in for Docker containers on docker_gwbridge. See design/router.md. */
 @NullMarked
 package io.weft.hostnet.router;
 

@@ -1,4 +1,4 @@
-/** Load balancing in the host's kernel. See docs/internals/services.md. */
+/** Load balancing in the host's kernel. See design/services.md. */
 @NullMarked
 package io.weft.hostnet.service;
 

@@ -38,7 +38,7 @@ final class DockerClusterPartitionsTest {
   @Test
   void etcdFromTheGuideKeepsAcknowledgedWrites() throws Exception {
     try (var etcd = new ClusteredProgram("etcd", all)) {
-      ManualPage page = new ManualPage("guides/clusters.md");
+      ManualPage page = new ManualPage("guides/docker.md");
       page.define("IMAGE", "etcd");
       for (Host host : all) {
         host.sh(

@@ -7,10 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,11 +96,7 @@ class DockerPublishedPortsTest {
   @Test
   void theGuideOpensADatabaseToOneOffice() throws IOException {
     List<String> steps =
-        Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/guides/published-ports.md")))
-            .results()
-            .map(block -> block.group(1))
-            .toList();
+        new ManualPage("guides/policy.md", "Open a published port to one office").blocks("sh");
     String port = "192.0.2.1:5432";
     one.sh(
         """

@@ -43,7 +43,7 @@ final class EgressGuideTest {
       internet.connect(host);
       host.startDocker();
       Internet.importCurl(host, "curlimages/curl");
-      ManualPage page = new ManualPage("guides/egress.md");
+      ManualPage page = new ManualPage("guides/flows.md");
       page.saveFiles(host);
       page.run(Map.of("h1", host));
       observeNamespace();

@@ -122,7 +122,7 @@ final class HostNamesTest {
 
   @Test
   void otherResolversForwardTheZone() throws Exception {
-    new ManualPage("guides/host-access.md").saveFiles(one);
+    new ManualPage("guides/outside.md", "Names on the host").saveFiles(one);
     one.sh("printf 'server:\\n username: \"\"\\n' >>/etc/unbound/unbound.conf.d/weft.conf");
     for (String resolver :
         List.of(
@@ -140,7 +140,7 @@ final class HostNamesTest {
   void aWireGuardClientReachesAContainerByName() throws Exception {
     Host laptop = hosts.router();
     startResolved(laptop);
-    ManualPage page = new ManualPage("guides/wireguard.md");
+    ManualPage page = new ManualPage("guides/outside.md", "Connect a laptop with WireGuard");
     for (String side : List.of("HOST", "LAPTOP")) {
       String key = one.sh("wg genkey");
       page.define(side + "_PRIVATE_KEY", key);

@@ -38,7 +38,7 @@ final class KamalGuideTest {
     one = hosts.host(1);
     two = hosts.host(2);
     laptop = hosts.host(3);
-    page = new ManualPage("guides/kamal.md");
+    page = new ManualPage("guides/compose.md");
     page.define("amd64", laptop.sh("docker version -f '{{.Server.Arch}}'"));
     page.saveFiles(laptop);
     laptop.sh(IN_PROJECT + "cp '%s'/app/* .; git init -q".formatted(KamalHosts.FILES));

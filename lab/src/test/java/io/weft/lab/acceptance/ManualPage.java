@@ -38,6 +38,24 @@ final class ManualPage {
     text = Files.readString(Path.of("../docs", path));
   }
 
+  /** Only the section that has this second-level heading. */
+  ManualPage(String path, String heading) throws IOException {
+    Matcher section =
+        Pattern.compile("(?ms)^## " + Pattern.quote(heading) + "$.*?(?=^## |\\z)")
+            .matcher(new ManualPage(path).text);
+    assertThat(section.find()).as("%s has the section '%s'", path, heading).isTrue();
+    text = section.group();
+  }
+
+  /** The contents of the code blocks in one language. */
+  List<String> blocks(String language) {
+    return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+        .matcher(text)
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
   void define(String placeholder, String value) {
     values.put(placeholder, value);
   }
@@ -77,7 +95,8 @@ final class ManualPage {
   }
 
   private String step(int number) {
-    Matcher section = Pattern.compile("(?ms)^## " + number + "\\. .*?(?=^## |\\z)").matcher(text);
+    Matcher section =
+        Pattern.compile("(?ms)^###? " + number + "\\. .*?(?=^###? |\\z)").matcher(text);
     assertThat(section.find()).as("the page has step %d", number).isTrue();
     return section.group();
   }

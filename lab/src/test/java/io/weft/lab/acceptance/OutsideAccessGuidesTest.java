@@ -65,7 +65,8 @@ final class OutsideAccessGuidesTest {
         END
         """);
 
-    new ManualPage("guides/host-access.md").run(Map.of("h1", one, "laptop", laptop));
+    new ManualPage("guides/outside.md", "Reach a service from a laptop with SSH")
+        .run(Map.of("h1", one, "laptop", laptop));
 
     String address = one.sh("weft service ls | awk '$1 == \"web\" {print $3}'");
     laptop.sh("ssh -fN -L 8081:%s:80 me@192.0.2.1".formatted(address));
@@ -108,7 +109,8 @@ final class OutsideAccessGuidesTest {
     String client = "docker exec client" + PARTNER;
     assertThat(one.sh(client)).isEqualTo("192.0.2.1");
 
-    new ManualPage("guides/routes.md").run(Map.of("h1", one, "h2", two));
+    new ManualPage("guides/outside.md", "Send a partner's traffic through one host")
+        .run(Map.of("h1", one, "h2", two));
 
     two.sh("weft route advertise blue 203.0.113.0/24");
     until("a running container follows", () -> one.run(client).out().equals("192.0.2.2\n"));

@@ -256,6 +256,7 @@ class PackagesTest {
               "sysctl.d/",
               "man1/weft-up.1.gz",
               "weft/docs/guides/dns.md",
+              "weft/docs/reference/openapi.json",
               "doc/weft/html/docs/guides/dns.html",
               "completions/weft",
               "doc/weft/NOTICE",

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What makes a start cheap is used (docs/internals/runtime.md). A JVM that cannot use it says
- * nothing, and on a starved host the start then misses its bounds.
+ * What makes a start cheap is used (design/runtime.md). A JVM that cannot use it says nothing, and
+ * on a starved host the start then misses its bounds.
  */
 @Tag("netns")
 @Tag("slow")

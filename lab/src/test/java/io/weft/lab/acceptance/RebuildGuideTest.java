@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the commands of docs/operations/rebuild.md. */
+/** Runs the commands of docs/operations/backup.md. */
 final class RebuildGuideTest {
   private static final String CD = "cd /var/lib; ";
   private static final String MANIFEST =
@@ -35,7 +35,7 @@ final class RebuildGuideTest {
 
   /** The commands of a section, each with its comment. */
   private static List<String> commands(String heading) throws IOException {
-    return Files.readAllLines(Path.of("../docs/operations/rebuild.md")).stream()
+    return Files.readAllLines(Path.of("../docs/operations/backup.md")).stream()
         .dropWhile(line -> !line.equals("## " + heading))
         .skip(1)
         .takeWhile(line -> !line.startsWith("## "))
@@ -81,7 +81,7 @@ final class RebuildGuideTest {
       others.forEach(Host::startDocker);
       Files.writeString(first.path("/var/lib/compose.yaml"), COMPOSE);
 
-      List<String> commands = commands("After losing every host");
+      List<String> commands = commands("Rebuild after losing every host");
       assertThat(commands).hasSize(6).filteredOn(line -> line.endsWith("# first host")).hasSize(5);
       String printed = "";
       for (String command : commands) {
@@ -118,7 +118,7 @@ final class RebuildGuideTest {
       List<String> addresses = addresses(first);
       String ca = first.client().keys().ca().fingerprint();
 
-      for (String command : commands("After a compromise")) {
+      for (String command : commands("Rebuild after a compromise")) {
         var outcome = first.run(CD + command);
         boolean dryRun = command.endsWith("exits 2");
         assertThat(outcome.code()).as("%s: %s", command, outcome.err()).isEqualTo(dryRun ? 2 : 0);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A service moves from host to host and keeps its address (docs/internals/registry.md). */
+/** A service moves from host to host and keeps its address (design/registry.md). */
 @Tag("netns")
 @ExtendWith(SharedLab.class)
 final class ReservedAddressTest {

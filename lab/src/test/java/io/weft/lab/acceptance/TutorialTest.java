@@ -28,9 +28,11 @@ final class TutorialTest {
   }
 
   @Test
-  void theReadmeShowsRealOutput() throws Exception {
-    try (DockerHosts hosts = DockerHosts.create("readme")) {
-      page("../README.md").run(freshHosts(hosts));
+  void theTroubleshootingPageShowsRealOutput() throws Exception {
+    try (DockerHosts hosts = DockerHosts.create("explain")) {
+      var byPrompt = freshHosts(hosts);
+      page("tutorial.md").runStep(1, byPrompt);
+      page("operations/troubleshooting.md").run(byPrompt);
     }
   }
 
@@ -44,8 +46,6 @@ final class TutorialTest {
         "(?<=(mtu|MTU|packets of) )\\d+",
         "(?<=responds in )[\\d.]+",
         "(?<=run this before )\\S+",
-        "(?<=wfx)\\w+",
-        "(\\p{XDigit}{2}:){5}\\p{XDigit}{2}",
         "(?<=10\\.40\\.1\\.)[1-9]", // Compose starts containers in any order
         "^h[12] \\d{4}-.*\\n"); // the history of the tunnel's path
     return page;

@@ -17,7 +17,7 @@ final class TwoClustersGuideTest {
   void servicesAnswerByNameInBothDirectionsWhileAGatewayIsCutOff() throws Exception {
     Programs.require("bird", "birdc");
     try (DockerHosts hosts = DockerHosts.create("two-clusters", 4)) {
-      ManualPage page = new ManualPage("guides/two-clusters.md");
+      ManualPage page = new ManualPage("guides/outside.md", "Connect two clusters");
       Map<String, Host> named = new TreeMap<>();
       for (int number = 1; number <= 4; number++) {
         Host host = hosts.host(number);

@@ -15,7 +15,7 @@ final class UserNamespaceTest {
     Prerequisite.requireNetworkSetup();
     assumeTrue(
         Programs.command("unshare", "-Urnm", "true").start().waitFor() == 0,
-        "user namespaces are not allowed: see docs/guides/lab.md");
+        "user namespaces are not allowed: see docs/guides/simulator.md");
     Process tests =
         Programs.command(
                 "unshare",

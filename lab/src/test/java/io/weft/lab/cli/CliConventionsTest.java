@@ -72,15 +72,34 @@ final class CliConventionsTest {
             .as(page)
             .containsAnyOf(Files.readString(file), "  weft help " + page + "\n");
       }
-      assertThat(weft(0, "help compose"))
-          .startsWith(weft(0, "help guides/compose"))
-          .endsWith("  weft help reference/compose\n");
+      assertThat(weft(0, "help compose")).isEqualTo(weft(0, "help guides/compose"));
       assertThat(weft(0, "help dns")).startsWith("Usage:").contains("weft help guides/dns");
       assertThat(weft(2, "help compsoe")).hasLineCount(1).contains("did you mean 'compose'?");
       assertThat(weft(1, "help guides/backup")).contains("did you mean 'backup'?");
     } finally {
       System.getProperties().compute("weft.home", (_, _) -> before);
     }
+  }
+
+  @Test
+  void theProductionGuidesPolicyClosesOnlyTheMetadataService(@TempDir Path directory)
+      throws IOException {
+    String page = Files.readString(Path.of("../docs/guides/production.md"));
+    Path file =
+        Files.writeString(
+            directory.resolve("policy.yaml"),
+            page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1")
+                + """
+                ---
+                name: expected
+                network: shop
+                tests:
+                  - {from: {app: web}, to: 169.254.169.254, deny: [tcp/80]}
+                  - {from: {app: web}, to: "fd00:ec2::254", deny: [tcp/80]}
+                  - {from: {app: web}, to: example.com, allow: [tcp/443]}
+                  - {from: {app: web}, to: {app: db}, allow: [tcp/5432]}
+                """);
+    assertThat(weft(0, "check -f " + file)).contains("tests passed: 4");
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.Objects;
  * in bytes. Accessors use network byte order, unless their name contains {@code host}.
  *
  * <p>{@link MemorySegment} access goes through dozens of methods, and is slow until C2 has compiled
- * it (docs/internals/runtime.md).
+ * it (design/runtime.md).
  */
 public final class NativeBuffer {
   /** A cache line, and the widest vector register. */

@@ -5,7 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 
-/** Tunes the malloc heap, which the JIT compilers use (docs/internals/runtime.md). */
+/** Tunes the malloc heap, which the JIT compilers use (design/runtime.md). */
 public final class NativeHeap {
   /** From malloc.h. */
   private static final int M_TRIM_THRESHOLD = -1;

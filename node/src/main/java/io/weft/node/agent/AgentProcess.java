@@ -99,7 +99,7 @@ final class AgentProcess implements AutoCloseable {
     if (!files.initialised()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%s holds no identity: run 'weft init' on the first host, or 'weft join' on other hosts"
+          "%s holds no host key: run 'weft init' on the first host, or 'weft join' on other hosts"
               .formatted(settings.dataDir()));
     }
     NodeIdentity identity = files.loadIdentity();

@@ -113,7 +113,7 @@ final class IdentityCheck {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while checking this host's identity", e);
+      throw new IOException("interrupted while checking for copies of this host", e);
     }
   }
 
@@ -147,7 +147,7 @@ final class IdentityCheck {
   private static ApiException copy(Path dataDir, String cause) {
     return new ApiException(
         ErrorKind.REFUSED,
-        ("%1$s is a copy of a host's identity, and %2$s. To rejoin as a new host, remove %1$s and run 'weft join'."
+        ("%1$s is a copy of a host's data directory, and %2$s. To rejoin as a new host, remove %1$s and run 'weft join'."
                 + " To replace the other machine, stop it permanently and run 'weft node adopt' here")
             .formatted(dataDir, cause));
   }

@@ -200,7 +200,7 @@ public final class HostBootstrap implements Bootstrap {
     if (!files.initialised()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          "%s holds no identity: check dataDir, or run 'weft join' without --renew"
+          "%s holds no host key: check dataDir, or run 'weft join' without --renew"
               .formatted(settings.dataDir()));
     }
     return files;

@@ -39,7 +39,7 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--renew",
       description =
-          "Keep this host's identity and data, and get a new certificate. Stop the agent first.")
+          "Keep this host's key and data, and get a new certificate. Stop the agent first.")
   private boolean renew;
 
   public JoinCommand(Bootstrap bootstrap) {

@@ -222,7 +222,7 @@ public final class RegistryCommand extends CommandGroup {
         lines.add(
             "- THE CA KEY IS NOT ON THIS HOST: no new host will be able to join, and you must");
         lines.add(
-            "  run 'weft registry follow' on every other host. If a former voter or the standby still");
+            "  run 'weft registry follow' on every other host. If a former voter or the recovery host still");
         lines.add(
             "  has its disk, run this command there instead. If not, use 'weft registry recover --new-ca'.");
       }

@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * This host's underlay addresses. Failures are reported as CLI errors.
  *
- * @param advertised differs from the local address behind NAT (docs/internals/paths.md)
+ * @param advertised differs from the local address behind NAT (design/paths.md)
  */
 public record Underlay(InetAddress local, InetAddress advertised) {
 

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * gossip-keys     the secrets of the gossip keyring
  * ca-key.wrapped  only on the host that founds the cluster, until it has
  * generation      the number of the last start; generation.spares/ counts starts on a full disk
- * instance        where this directory was last used (docs/internals/identity.md)
+ * instance        where this directory was last used (design/identity.md)
  * underlay        the address and link of the last start
  * peers.json      where the other members were, under a checksum
  * detoured-peers  the peers whose tunnel is off its default path
- * aliased-peers   the peers that have a tunnel alias (docs/internals/paths.md)
+ * aliased-peers   the peers that have a tunnel alias (design/paths.md)
  * endpoints.json  the endpoints attached here, under a checksum
  * registry        the registry as this host last knew it
- * raft/           the registry's log, vote and snapshot (docs/internals/registry.md); raft-N/ and raft.era
+ * raft/           the registry's log, vote and snapshot (design/registry.md); raft-N/ and raft.era
  *                 after a recovery; raft-clock, the log's time for the next process
  * svids/          the workload identities' certificates and keys
  * backups/        automatic backups of the registry

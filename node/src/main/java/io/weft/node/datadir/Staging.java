@@ -95,7 +95,7 @@ public final class Staging implements AutoCloseable {
     if (!leftovers.isEmpty()) {
       throw new ApiException(
           ErrorKind.REFUSED,
-          ("%s has no identity, but contains %s from a previous host; move them aside, or use a"
+          ("%s has no host key, but contains %s from a previous host; move them aside, or use a"
                   + " different dataDir")
               .formatted(files.directory(), String.join(", ", leftovers)));
     }

@@ -23,8 +23,8 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 
 /**
- * Copies of the jars whose classes the JVM would not cache (docs/internals/runtime.md): signed jars
- * lose their signatures, and Java 5 classes gain stack maps.
+ * Copies of the jars whose classes the JVM would not cache (design/runtime.md): signed jars lose
+ * their signatures, and Java 5 classes gain stack maps.
  */
 public final class CacheableJars {
   /** JAR File Specification, "Signed JAR File". */

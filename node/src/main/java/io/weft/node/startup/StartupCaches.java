@@ -13,7 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Builds the JVM's AOT caches from training runs (docs/internals/runtime.md). */
+/** Builds the JVM's AOT caches from training runs (design/runtime.md). */
 public final class StartupCaches {
   private static final long TIMEOUT_MINUTES = 10;
   private static final long PARALLEL_HEAP_BYTES = 512L << 20;

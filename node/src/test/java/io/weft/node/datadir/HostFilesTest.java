@@ -110,7 +110,7 @@ class HostFilesTest {
     Files.writeString(data().resolve("registry"), "of somebody else");
     assertThatThrownBy(this::initialised)
         .isInstanceOf(ApiException.class)
-        .hasMessageContaining("no identity, but contains raft, registry from a previous host");
+        .hasMessageContaining("no host key, but contains raft, registry from a previous host");
     assertThat(names(data())).containsExactly("raft", "registry");
     assertThat(Files.readString(data().resolve("registry"))).isEqualTo("of somebody else");
   }

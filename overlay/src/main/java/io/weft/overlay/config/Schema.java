@@ -37,7 +37,7 @@ final class Schema {
   private static final int MAX_UNDERLAY_MTU = 65_000;
 
   private static final Text ABSOLUTE_PATH =
-      new Text(Pattern.compile("/[^\\x00-\\x1f]*"), "an absolute path, such as /var/lib/weft");
+      new Text(Pattern.compile("/[^\\x00-\\x1f]*"), "an absolute path");
   private static final Text OPTIONAL_PATH =
       new Text(Pattern.compile("|" + ABSOLUTE_PATH.pattern()), "an absolute path, or empty");
   private static final Text SEED =
@@ -62,7 +62,7 @@ final class Schema {
               "dataDir",
               ABSOLUTE_PATH,
               "/var/lib/weft",
-              "Directory for the identity, registry and endpoint state; mode 0700."),
+              "Directory for the host key, registry and endpoint state; mode 0700."),
           key("socket", ABSOLUTE_PATH, "/run/weft/weft.sock", "Unix socket of the agent API."),
           key(
               "advertise",
@@ -215,7 +215,7 @@ final class Schema {
               "10s",
               10,
               HOUR,
-              "Maximum reconnect backoff. If several identities share an address, it is multiplied by"
+              "Maximum reconnect backoff. If several hosts share an address, it is multiplied by"
                   + " their number for all but the latest."),
           duration(
               "gossip.deadProbeMax",
@@ -312,7 +312,7 @@ final class Schema {
               "docker.enabled",
               new Choice(List.of("auto", "true", "false")),
               "auto",
-              "Whether to serve the Docker network and IPAM driver. auto: if the agent has the default"
+              "Whether to serve the Docker network and IPAM plugin. auto: if the agent has the default"
                   + " socket or runs in the host's own network namespace."),
           key(
               "docker.socket",
@@ -323,7 +323,7 @@ final class Schema {
               "docker.pluginSocket",
               ABSOLUTE_PATH,
               "/run/docker/plugins/weft.sock",
-              "Unix socket on which the engine finds the driver; it must be named weft.sock."),
+              "Unix socket on which the engine finds the plugin; it must be named weft.sock."),
           key(
               "otlp.endpoint",
               new Text(

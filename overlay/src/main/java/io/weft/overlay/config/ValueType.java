@@ -31,11 +31,6 @@ sealed interface ValueType {
   /** Describes the allowed values, to follow "must be". */
   String allowed();
 
-  /** The unit, for the documentation; empty when there is none. */
-  default String unit() {
-    return "";
-  }
-
   /** A String that matches a pattern. */
   record Text(Pattern pattern, String allowed) implements ValueType {
     @Override
@@ -116,11 +111,6 @@ sealed interface ValueType {
       return "a size from %dB to %dB%s"
           .formatted(min, max, zeroMeans.isEmpty() ? "" : ", or 0B: " + zeroMeans);
     }
-
-    @Override
-    public String unit() {
-      return "bytes";
-    }
   }
 
   /** A Long number of milliseconds, such as {@code 500ms}. */
@@ -132,13 +122,8 @@ sealed interface ValueType {
 
     @Override
     public String allowed() {
-      return "a duration from %s to %s, such as 500ms, 10s, 5m, 2h or 1d"
+      return "a duration from %s to %s"
           .formatted(Durations.format(minMillis), Durations.format(maxMillis));
-    }
-
-    @Override
-    public String unit() {
-      return "time";
     }
   }
 

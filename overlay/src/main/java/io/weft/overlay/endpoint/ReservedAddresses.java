@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Releases the reserved addresses that this host leases but no local endpoint uses
- * (docs/internals/registry.md). It does so immediately after a detach, and soon after a crash or a
- * refused request.
+ * (design/registry.md). It does so immediately after a detach, and soon after a crash or a refused
+ * request.
  */
 public final class ReservedAddresses {
   /** The retry delay after failing to return an address to the registry. */

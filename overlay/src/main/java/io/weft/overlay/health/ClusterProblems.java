@@ -176,7 +176,7 @@ public final class ClusterProblems {
     if (wantsSecondCopy(view)) {
       return "start, join or promote another admin, which then receives a copy";
     }
-    return "pin three voters, or run 'weft voters auto' to allow a standby copy";
+    return "pin three voters, or run 'weft voters auto' to allow a recovery host";
   }
 
   /** A list short enough for one line. */

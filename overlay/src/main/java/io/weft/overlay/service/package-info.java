@@ -1,4 +1,4 @@
-/** Chooses and weights the backends of load-balanced services. See docs/internals/services.md. */
+/** Chooses and weights the backends of load-balanced services. See design/services.md. */
 @NullMarked
 package io.weft.overlay.service;
 

@@ -19,15 +19,16 @@ public final class ConfigDocs {
       the data directory. These replace the defaults; every other source overrides them. Edit that
       file to change them. `weft config show` prints the source of each value.
 
-      See [input syntax](input.md) for durations, sizes, booleans and YAML features. In variables and
-      flags, separate list items and `key=value` labels with commas: `WEFT_SEEDS=10.0.0.1,10.0.0.2`.
+      A key's variable is its path in upper case, with underscores: `gossip.probeInterval` is
+      `WEFT_GOSSIP_PROBE_INTERVAL`. In variables and flags, separate list items and `key=value` labels
+      with commas: `WEFT_SEEDS=10.0.0.1,10.0.0.2`. See also the [input syntax](README.md#input-syntax).
       Unknown keys and invalid or conflicting values are all reported at startup, with file and line.
       A variable that matches no key or section, such as `WEFT_REQUIRE`, is ignored.
 
-      This page is [generated](README.md#regenerating) from the schema.
+      <!-- Generated from the schema; see CONTRIBUTING.md. -->
 
-      | Key | Default | Unit | Allowed values | Variable | Description |
-      |---|---|---|---|---|---|
+      | Key | Default | Allowed values | Description |
+      |---|---|---|---|
       """;
 
   private ConfigDocs() {}
@@ -37,13 +38,11 @@ public final class ConfigDocs {
     for (ConfigKey key : Schema.KEYS) {
       String byDefault = String.join(",", key.defaultItems());
       page.append(
-          "| `%s` | %s | %s | %s | `%s` | %s |\n"
+          "| `%s` | %s | %s | %s |\n"
               .formatted(
                   key.path(),
                   byDefault.isEmpty() ? "empty" : "`" + byDefault + "`",
-                  key.type().unit(),
                   key.type().allowed(),
-                  key.variable(),
                   key.description()));
     }
     return page.toString();

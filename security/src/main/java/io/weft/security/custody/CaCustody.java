@@ -50,7 +50,7 @@ public final class CaCustody {
    */
   public static byte[] wrap(ClusterCa ca, PublicKey voter) {
     if (!KeyPairs.isP256(voter)) {
-      throw new IllegalArgumentException("a voter's identity key must be on P-256");
+      throw new IllegalArgumentException("a voter's host key must be on P-256");
     }
     KeyPair ephemeral = KeyPairs.generate();
     byte[] ephemeralKey = ephemeral.getPublic().getEncoded();

@@ -96,7 +96,7 @@ public record NodeIdentity(
     } catch (InvalidKeyException e) {
       throw new IOException(directory.resolve(KEY_FILE) + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw new IOException("the identity in " + directory + " is damaged: " + e.getMessage(), e);
+      throw new IOException("the host key in " + directory + " is damaged: " + e.getMessage(), e);
     }
   }
 

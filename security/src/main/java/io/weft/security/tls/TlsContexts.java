@@ -83,7 +83,7 @@ public final class TlsContexts {
       context.init(keys, new TrustManager[] {trust}, null);
       return new HybridSslContext(context, dials);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot create a TLS context from this identity", e);
+      throw new IllegalStateException("cannot create a TLS context from this host key", e);
     }
   }
 
@@ -91,7 +91,7 @@ public final class TlsContexts {
     try {
       return new KeyManager[] {new NodeKeyManager(identity, CRYPTO)};
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot create TLS keys from this identity", e);
+      throw new IllegalStateException("cannot create TLS keys from this host key", e);
     }
   }
 }

@@ -5,7 +5,7 @@ package io.weft.security.tunnel;
  *
  * <p>Back-to-back rotations could starve gossip and the registry of CPU. A request that waited for
  * an exchange is therefore delayed by a multiple of that wait, and coalesces with later ones
- * (docs/internals/keys.md).
+ * (design/keys.md).
  */
 final class RekeySchedule {
   private static final long NEVER = Long.MAX_VALUE;

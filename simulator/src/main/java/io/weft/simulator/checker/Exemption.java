@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * A reason to skip a check or let it fail. Each derives from an injected fault and a time bound,
- * never from the outcome, and has a row in docs/internals/exemptions.md.
+ * never from the outcome, and has a row in design/exemptions.md.
  */
 public enum Exemption {
   ADDRESS_JUST_REUSED,

@@ -164,7 +164,7 @@ public record FaultSpan(List<Operation> lines) {
     return f().equals("mtu-narrow");
   }
 
-  /** Whether it causes only brief loss, which streams survive (docs/internals/data-plane.md). */
+  /** Whether it causes only brief loss, which streams survive (design/data-plane.md). */
   public boolean isHandover() {
     return f().equals("upgrade") || f().equals("downgrade");
   }

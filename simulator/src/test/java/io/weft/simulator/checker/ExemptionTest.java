@@ -13,7 +13,7 @@ class ExemptionTest {
   @Test
   void theDocsListEveryExemptionWithItsFaultAndBound() throws IOException {
     List<List<String>> rows =
-        Files.readAllLines(Path.of("../docs/internals/exemptions.md")).stream()
+        Files.readAllLines(Path.of("../design/exemptions.md")).stream()
             .filter(line -> line.startsWith("| `"))
             .map(line -> Stream.of(line.substring(1).split("\\|")).map(String::strip).toList())
             .toList();

@@ -24,9 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryptor process (docs/internals/data-plane.md). It serves one agent at a time. It exits
- * when an agent leaves it without tunnels, when its socket is removed, or after a key lifetime
- * without a plan.
+ * The encryptor process (design/data-plane.md). It serves one agent at a time. It exits when an
+ * agent leaves it without tunnels, when its socket is removed, or after a key lifetime without a
+ * plan.
  */
 public final class EncryptorMain {
   /** Printed once the control socket is listening. */

@@ -118,7 +118,7 @@ public record EncryptorProcess(ProcessHandle handle, List<String> command) {
             "-Xmx512m",
             "-XX:TrimNativeHeapInterval=10000",
             // Twenty times the optimising compiler's thresholds: a stream passes them within
-            // seconds, and a start does not pay for it (docs/internals/runtime.md).
+            // seconds, and a start does not pay for it (design/runtime.md).
             "-XX:Tier4InvocationThreshold=100000",
             "-XX:Tier4MinInvocationThreshold=12000",
             "-XX:Tier4CompileThreshold=300000",

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The flags of every JVM that Weft starts (docs/internals/runtime.md). The launcher has a copy. */
+/** The flags of every JVM that Weft starts (design/runtime.md). The launcher has a copy. */
 public final class JvmFlags {
   /** The flags that all JVMs share. An AOT cache works only if its training run used them too. */
   public static final List<String> COMMON =

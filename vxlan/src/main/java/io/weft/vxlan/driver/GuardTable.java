@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@code kernel} driver's second guard against clear frames, which needs none of the IPsec
- * policies (INV-SEC-1, docs/internals/data-plane.md). It stays when this process ends. Only {@link
- * #drops} is for several threads at once.
+ * policies (INV-SEC-1, design/data-plane.md). It stays when this process ends. Only {@link #drops}
+ * is for several threads at once.
  *
  * <pre>
  * chain disguise { udp dport P ipsec in reqid WEFT udp dport set ESP_PORT }

@@ -16,8 +16,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A helper process that only keeps the bound {@link EncapsulationSocket} open: sleep(1), with the
- * socket as its standard input (docs/internals/data-plane.md). There is no PID file, so none can be
- * stale: the process is identified by its command line and that socket.
+ * socket as its standard input (design/data-plane.md). There is no PID file, so none can be stale:
+ * the process is identified by its command line and that socket.
  */
 record SocketHolder(int pid, UdpSocket socket) {
   /**

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Calls the configured OpenSSL provider's AES-256-GCM directly (provider-cipher(7)). EVP would look
- * up parameters by name for every packet (docs/internals/data-plane.md).
+ * up parameters by name for every packet (design/data-plane.md).
  *
  * <p>The handles are constants so that the JIT can inline them; class initialization fails without
  * the library or cipher. Pointers and lengths are {@code long}, except for the cipher context.

@@ -1,4 +1,4 @@
-/** Tunnel paths and relaying for the {@code kernel} driver (docs/internals/forwarding.md). */
+/** Tunnel paths and relaying for the {@code kernel} driver (design/forwarding.md). */
 @NullMarked
 package io.weft.vxlan.path;
 

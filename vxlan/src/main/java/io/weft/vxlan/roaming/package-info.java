@@ -1,4 +1,4 @@
-/** Observes where a peer's authentic packets come from (docs/internals/paths.md). */
+/** Observes where a peer's authentic packets come from (design/paths.md). */
 @NullMarked
 package io.weft.vxlan.roaming;
 

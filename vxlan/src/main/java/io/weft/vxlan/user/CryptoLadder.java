@@ -21,7 +21,7 @@ public final class CryptoLadder {
 
   /**
    * How much faster a later provider must be to win. Later providers need more calls per packet,
-   * which a round hides (docs/internals/data-plane.md).
+   * which a round hides (design/data-plane.md).
    */
   private static final double MIN_SPEEDUP = 1.5;
 

@@ -1,8 +1,8 @@
 package io.weft.vxlan.user;
 
 /**
- * Decides when a real-time thread yields its CPU (docs/internals/data-plane.md). Times are from
- * {@link System#nanoTime}.
+ * Decides when a real-time thread yields its CPU (design/data-plane.md). Times are from {@link
+ * System#nanoTime}.
  */
 final class Pace {
   /** Maximum run time without a pause. */

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 record Manual(Path root, List<String> pages) {
   private static final List<String> DIRECTORIES =
-      List.of("", "guides/", "operations/", "reference/", "internals/");
+      List.of("", "guides/", "operations/", "reference/");
 
   static Manual installed() throws IOException {
     Path home = Path.of(System.getProperty("weft.home", "."));

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Keeps a long-running process's heap near its live size (docs/internals/runtime.md). Java 25's
- * serial collector ignores old garbage until the heap reaches its limit.
+ * Keeps a long-running process's heap near its live size (design/runtime.md). Java 25's serial
+ * collector ignores old garbage until the heap reaches its limit.
  */
 public final class OldGeneration {
   /** The serial collector's pool name; other collectors need no help. */

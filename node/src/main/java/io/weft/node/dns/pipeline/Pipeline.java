@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Responds to one namespace's queries: it chooses a source, resolves the name, applies the domain
- * rules and replies (docs/internals/dns.md). All I/O goes through its {@link Transport}, on whose
- * thread it runs.
+ * rules and replies (design/dns.md). All I/O goes through its {@link Transport}, on whose thread it
+ * runs.
  */
 public final class Pipeline {
   private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);

@@ -42,7 +42,7 @@ public final class ApprovalResource {
 
   @Route(
       value = "POST /v1/nodes/{node}/approve",
-      summary = "Approve a worker's routes or gateway status",
+      summary = "Approve a worker's routes, or approve it as a region gateway",
       description = "The worker need not have requested them yet.")
   public ApprovalsView approveNode(
       @Param(name = "node", description = "A host name, ID or ID prefix.") String node,
@@ -103,7 +103,7 @@ public final class ApprovalResource {
     if (approvals.isEmpty()) {
       throw new ApiException(
           ErrorKind.USAGE,
-          "give a route or a gateway's region; 'weft node approvals' lists the pending ones");
+          "give a route or a region gateway's region; 'weft node approvals' lists the pending ones");
     }
     return approvals;
   }

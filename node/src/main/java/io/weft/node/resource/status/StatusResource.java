@@ -46,7 +46,7 @@ public final class StatusResource {
       value = "GET /v1/status",
       summary = "Get the status of this host",
       description =
-          "Returns its identity, registry role, member and tunnel counts, quorum and warnings.")
+          "Returns its name and ID, registry role, member and tunnel counts, quorum and warnings.")
   public StatusView getStatus() {
     Health health = monitor.check();
     return calls.read(core -> status(core, health));

@@ -5,9 +5,9 @@ import java.lang.classfile.ClassHierarchyResolver;
 import java.util.List;
 
 /**
- * The patches to Atomix 3.1.12, in the order applied (docs/internals/atomix-patches.md). Each fix
- * has the number of its defect. Defects 5, 6, 7, 9 and 10 have no patch: they are in the storage
- * layer, which {@link io.weft.raft.store} replaces.
+ * The patches to Atomix 3.1.12, in the order applied (design/atomix-patches.md). Each fix has the
+ * number of its defect. Defects 5, 6, 7, 9 and 10 have no patch: they are in the storage layer,
+ * which {@link io.weft.raft.store} replaces.
  */
 public final class Patches {
   /** Bug fixes. */

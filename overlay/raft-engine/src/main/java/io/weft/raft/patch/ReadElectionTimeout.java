@@ -9,7 +9,7 @@ import java.lang.constant.MethodTypeDesc;
 
 /**
  * Makes a leader use the current election timeout, which adapts to latency, rather than the value
- * at its election (docs/internals/registry.md).
+ * at its election (design/registry.md).
  */
 public final class ReadElectionTimeout extends ClassPatch {
   private static final ClassDesc DURATION = ClassDesc.of("java.time.Duration");

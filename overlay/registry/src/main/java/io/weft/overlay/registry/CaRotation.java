@@ -4,8 +4,8 @@ import io.weft.security.identity.NodeId;
 import java.util.List;
 
 /**
- * The latest CA rotation (docs/internals/keys.md). All hosts trust both CAs, then renew their
- * certificates, then stop trusting the old CA.
+ * The latest CA rotation (design/keys.md). All hosts trust both CAs, then renew their certificates,
+ * then stop trusting the old CA.
  *
  * @param number counts from 1
  * @param former the old CA's certificate, in DER

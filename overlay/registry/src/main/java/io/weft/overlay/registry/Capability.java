@@ -27,7 +27,7 @@ public enum Capability {
   TEMPORARY_NETWORKS(3, "a temporary network"),
   BLOCK_HOLDS(3, "changing the hold on free blocks after a recovery"),
   ROLES(3, "a role, scope or ephemeral host"),
-  CA_STANDBY(3, "a standby holder of the CA key"),
+  CA_STANDBY(3, "a recovery host"),
 
   IPV6_PROXY(4, "publishing an IPv4 service on an IPv6 address"),
   ADOPTION(4, "--adopt"),

@@ -238,7 +238,7 @@ public final class JoinController implements Controller {
     boolean withToken = !request.getTokenId().isEmpty();
     JoinReply answer = instances.answer(request.getSighting(), withToken ? null : from);
     if (answer == null) {
-      refuse("an identity check by a non-member", from, reply);
+      refuse("a check for copies by a non-member", from, reply);
       return;
     }
     NodeId id = NodeId.ofBytes(request.getSighting().getNode().toByteArray());

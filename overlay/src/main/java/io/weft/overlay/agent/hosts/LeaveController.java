@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Endpoints go before blocks because quarantine starts when the release commits, and a lagging
  * or paused host could use the addresses past its end (INV-IPAM-2). The registry is probed first,
- * so that nothing is lost if it is unavailable (docs/internals/registry.md).
+ * so that nothing is lost if it is unavailable (design/registry.md).
  */
 public final class LeaveController implements Controller {
   /**

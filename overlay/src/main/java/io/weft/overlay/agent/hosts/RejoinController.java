@@ -29,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Registers an ephemeral host again after it was removed (docs/internals/registry.md). It regains
- * its unreassigned blocks under a higher fence, and drops endpoints in other blocks as soon as it
+ * Registers an ephemeral host again after it was removed (design/registry.md). It regains its
+ * unreassigned blocks under a higher fence, and drops endpoints in other blocks as soon as it
  * learns of the loss (INV-IPAM-1).
  */
 public final class RejoinController implements Controller {

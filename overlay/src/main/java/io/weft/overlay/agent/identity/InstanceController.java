@@ -150,7 +150,7 @@ public final class InstanceController implements Controller {
             other ->
                 Problem.fail(
                     "identity-conflict",
-                    "another agent has this host's identity at " + other,
+                    "another agent has this host's key at " + other,
                     "on the copy, stop the agent, remove its data directory and run 'weft join'"));
   }
 

@@ -1,4 +1,4 @@
-/** Keeps copies of a data directory from acting as one host (docs/internals/identity.md). */
+/** Keeps copies of a data directory from acting as one host (design/identity.md). */
 @NullMarked
 package io.weft.overlay.agent.identity;
 

@@ -147,7 +147,7 @@ public final class LabelProblems implements Controller {
                     Problem.warn(
                         "discovery-labels",
                         text,
-                        "correct the labels or the container; 'weft events' lists each one; see 'weft help guides/discovery'")));
+                        "correct the labels or the container; 'weft events' lists each one; see 'weft help guides/services'")));
   }
 
   /** Summarizes the omissions with one endpoint per cause, since replicas share a cause. */

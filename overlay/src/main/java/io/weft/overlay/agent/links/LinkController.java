@@ -55,7 +55,7 @@ public final class LinkController implements Controller {
   void dialed(HostInput.Dialed link) {
     if (replica.view().revoked(link.peer())) {
       context.out().closeLink(link.linkId());
-      links.step(new LinkInput.DialFailed(link.linkId(), "the peer's identity is revoked"));
+      links.step(new LinkInput.DialFailed(link.linkId(), "the peer is revoked"));
     } else if (links.hasYielded()) {
       context.out().closeLink(link.linkId());
       links.step(new LinkInput.DialFailed(link.linkId(), Links.YIELDED));

@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Maps peers to links. Messages take the direct link if there is one, and otherwise a relayed one.
  */
 public final class Links {
-  public static final String CONFINED = "traffic between the regions is confined to their gateways";
+  public static final String CONFINED =
+      "traffic between the regions is confined to region gateways";
 
-  static final String YIELDED = "another agent has this host's identity";
+  static final String YIELDED = "another agent has this host's key";
 
   private final HostContext context;
   private final LinkCore core;
@@ -383,7 +384,7 @@ public final class Links {
     step(new LinkInput.Unwant(peer));
     for (var link : List.copyOf(peerOf.entrySet())) {
       if (link.getValue().equals(peer)) {
-        close(link.getKey(), "the peer's identity is revoked");
+        close(link.getKey(), "the peer is revoked");
       }
     }
   }

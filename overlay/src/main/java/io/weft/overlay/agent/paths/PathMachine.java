@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the path to one peer. It changes only in {@link #advance} and {@link #close}, and
- * depends on nothing but their arguments. docs/internals/paths.md has the diagram.
+ * depends on nothing but their arguments. design/paths.md has the diagram.
  */
 final class PathMachine {
   private static final int MAX_TRANSITIONS = 16;

@@ -2,7 +2,7 @@ package io.weft.overlay.agent.paths;
 
 import java.util.Locale;
 
-/** The states of a {@link PathMachine}; docs/internals/paths.md has the diagram. */
+/** The states of a {@link PathMachine}; design/paths.md has the diagram. */
 public enum PathMode {
   /** No path is selected: the tunnel has yet to get keys, or has closed on a detour. */
   CLOSED,

@@ -1,4 +1,4 @@
-/** Finds and selects the path of each tunnel, and sets up relays (docs/internals/paths.md). */
+/** Finds and selects the path of each tunnel, and sets up relays (design/paths.md). */
 @NullMarked
 package io.weft.overlay.agent.paths;
 

@@ -235,8 +235,8 @@ public final class ReachabilityController implements Controller {
       report.accept(
           Problem.warn(
               "gateway-inactive",
-              "this host has the label region-gateway, but does not act as a gateway",
-              "a gateway needs region-gateway=true, a region label and relay.enabled"));
+              "this host has the label region-gateway, but does not act as a region gateway",
+              "a region gateway needs region-gateway=true, a region label and relay.enabled"));
     }
     if (context.options.driver() == DriverKind.CLEAR && !routing.gateways().isEmpty()) {
       report.accept(
@@ -252,8 +252,8 @@ public final class ReachabilityController implements Controller {
       report.accept(
           Problem.fail(
               "no-region-gateway",
-              "this host's region has no working gateway, so other regions are unreachable",
-              "restore a gateway, or set the label region-gateway=true on another host in the region"));
+              "this host's region has no working region gateway, so other regions are unreachable",
+              "restore a region gateway, or set the label region-gateway=true on another host in the region"));
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Control traffic through other members. See docs/internals/control-mesh.md. */
+/** Control traffic through other members. See design/control-mesh.md. */
 @NullMarked
 package io.weft.overlay.agent.relay;
 

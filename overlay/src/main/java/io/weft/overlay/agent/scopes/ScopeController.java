@@ -192,7 +192,7 @@ public final class ScopeController implements Controller {
       report.accept(
           Problem.warn(
               "approval-pending",
-              "other hosts ignore this worker's unapproved routes or gateway status",
+              "other hosts ignore this worker's unapproved routes or region-gateway label",
               "on an admin, run 'weft node approve %s %s'"
                   .formatted(own.name(), pending.getFirst().option())));
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Bounds the write gap in the partial partitions of docs/guides/experiments.md. */
+/** Bounds the write gap in the partial partitions of design/experiments.md. */
 @Tag("slow")
 class PartialPartitionsTest {
   @ParameterizedTest

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The scenario in docs/reference/scenarios.md is read and run as it stands there. */
+/** The scenario in design/scenarios.md is read and run as it stands there. */
 @Tag("ci")
 class SimulatorPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "reference", "scenarios.md");
+  private static final Path PAGE = Path.of("..", "design", "scenarios.md");
   private static final String INDENT = "    ";
 
   private static String example() throws IOException {

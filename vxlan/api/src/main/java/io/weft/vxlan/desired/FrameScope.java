@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames that a worker's tunnel may deliver (INV-SEC-7, docs/internals/authorization.md).
+ * The frames that a worker's tunnel may deliver (INV-SEC-7, design/authorization.md).
  *
  * @param networks by VNI; all others are closed
  */

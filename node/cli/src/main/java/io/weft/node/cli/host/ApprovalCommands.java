@@ -38,7 +38,7 @@ public final class ApprovalCommands {
     @Option(
         names = "--gateway",
         paramLabel = "REGION",
-        description = "The region whose gateway it is.")
+        description = "The region for which it is a region gateway.")
     private @Nullable String gateway;
 
     ApprovalsView post(ApiClient client, String verb) {
@@ -52,7 +52,7 @@ public final class ApprovalCommands {
 
   @Command(
       name = "approve",
-      description = "Approve a worker's subnet routes or gateway status.",
+      description = "Approve a worker's subnet routes, or approve it as a region gateway.",
       footer = {"", "Example:", "  weft node approve edge1 --route blue=192.168.10.0/24"})
   public static final class Approve extends Change {
     @Override

@@ -59,7 +59,7 @@ public final class RemovalCommands {
       name = "revoke",
       description = {
         "Permanently revoke a host.",
-        "All hosts reject its identity and close its links and tunnels. Its address blocks are"
+        "All hosts reject its key and close its links and tunnels. Its address blocks are"
             + " fenced",
         "and it is no longer a voter. Its join token is revoked; it can rejoin only with a new one.",
         "Then rotates the gossip key and, if the host may have held its key, the CA."

@@ -16,7 +16,7 @@ public final class DiscoveryCommand extends CommandGroup {
       name = "enable",
       description = {
         "Serve discovery on this host's admin port, and print its bearer token.",
-        "Repeating it prints the same token. See 'weft help guides/discovery'."
+        "Repeating it prints the same token. See 'weft help guides/services'."
       },
       footer = {"", "Example:", "  weft discovery enable"})
   static final class Enable extends AgentCall<DiscoveryTokenView> {

@@ -6,9 +6,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Per-peer response timeouts that adapt to latency (docs/internals/registry.md). Raft makes
- * progress only if responses take much less than the election timeout (Raft paper, section 5.6).
- * Safety does not depend on this.
+ * Per-peer response timeouts that adapt to latency (design/registry.md). Raft makes progress only
+ * if responses take much less than the election timeout (Raft paper, section 5.6). Safety does not
+ * depend on this.
  *
  * <p>A slow response raises the timeout until the next one; repeated slowness raises it for longer.
  */

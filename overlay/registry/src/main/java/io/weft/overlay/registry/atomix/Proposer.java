@@ -92,8 +92,8 @@ final class Proposer {
   }
 
   /**
-   * Commits an empty keep-alive as a read barrier (docs/internals/registry.md). Every version can
-   * read it, and no state machine sees it.
+   * Commits an empty keep-alive as a read barrier (design/registry.md). Every version can read it,
+   * and no state machine sees it.
    *
    * @return true if it committed, so no later leader had committed anything before the call; may
    *     never complete if the leader steps down

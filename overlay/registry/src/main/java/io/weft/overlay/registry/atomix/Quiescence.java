@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides when Raft slows to one heartbeat per election timeout (docs/internals/registry.md). It
- * only moves timers, so safety does not depend on it.
+ * Decides when Raft slows to one heartbeat per election timeout (design/registry.md). It only moves
+ * timers, so safety does not depend on it.
  *
  * <pre>
  * ACTIVE        → ANNOUNCING     the leader's followers are in sync, and nothing has woken it

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a leader that {@link AdaptiveTimeout} tolerates although another voter would be much
- * faster (docs/internals/registry.md). A slow leader surveys its followers' {@link CommitLatency}.
- * A follower of a silent leader measures its own, and stops waiting if that is low.
+ * faster (design/registry.md). A slow leader surveys its followers' {@link CommitLatency}. A
+ * follower of a silent leader measures its own, and stops waiting if that is low.
  */
 final class SlowLeaderDetector implements AppendExtension {
   private static final Logger LOG = LoggerFactory.getLogger(SlowLeaderDetector.class);

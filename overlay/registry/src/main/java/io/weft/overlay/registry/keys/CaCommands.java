@@ -46,7 +46,7 @@ public final class CaCommands {
 
     @Override
     public void announce(CommandOutcome outcome) {
-      outcome.event("ca-key-shared", voter.shortForm(), "it is a voter or the standby");
+      outcome.event("ca-key-shared", voter.shortForm(), "it is a voter or the recovery host");
     }
   }
 
