@@ -21,17 +21,20 @@ final class ManualSiteTest {
   private static final String LINKS = "#mdbook-searchresults li > a";
 
   private static final Map<String, String> GUIDES_BY_TASK =
-      Map.of(
-          "install on ubuntu", "guides/install",
-          "docker compose on several hosts", "guides/compose",
-          "which ports to open in the firewall", "operations/underlay",
-          "containers cannot connect", "operations/troubleshooting",
-          "load balance containers", "guides/services",
-          "block traffic between containers", "guides/policy",
-          "zero downtime deploy", "guides/deploy",
-          "back up and restore", "operations/backup",
-          "remove a host", "operations/hosts",
-          "upgrade", "operations/upgrade");
+      Map.ofEntries(
+          Map.entry("install on ubuntu", "guides/install"),
+          Map.entry("docker compose on several hosts", "guides/compose"),
+          Map.entry("which ports to open in the firewall", "operations/underlay"),
+          Map.entry("containers cannot connect", "operations/troubleshooting"),
+          Map.entry("load balance containers", "guides/services"),
+          Map.entry("block traffic between containers", "guides/policy"),
+          Map.entry("zero downtime deploy", "guides/deploy"),
+          Map.entry("back up and restore", "operations/backup"),
+          Map.entry("remove a host", "operations/hosts"),
+          Map.entry("upgrade", "operations/upgrade"),
+          Map.entry("add a host", "operations/hosts"),
+          Map.entry("static ip", "guides/networks"),
+          Map.entry("mutual tls", "guides/identity"));
 
   @Test
   void aNewcomersSearchHasTheRightGuideAmongTheFirstThreeResults(@TempDir Path site)
