@@ -44,7 +44,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               shows("hairpin@no-userland-proxy", "web saw <a bridge>"),
               shows("hairpin-by-host-gateway@no-userland-proxy", "web saw <a bridge>")),
           difference(
-              "The host reaches a container's Weft address only after [`weft expose`](host-access.md)",
+              "The host reaches a container's Weft address only after [`weft expose`](outside.md#reach-containers-from-the-host)",
               "Access is opt-in, because it covers the network's containers on every host",
               shows("from-host", NO_RESPONSE)),
           difference(
