@@ -53,8 +53,10 @@ final class ManualSiteTest {
                 + "?search="
                 + URLEncoder.encode(task, StandardCharsets.UTF_8));
         browser.await(LINKS, ".");
-        String pages = "[...document.querySelectorAll('%s')].map(a => a.pathname).join(' ')";
-        results.put(task, List.of(browser.evaluate(pages.formatted(LINKS)).split(" ", -1)));
+        String pages =
+            browser.evaluate(
+                "[...document.querySelectorAll('" + LINKS + "')].map(a => a.pathname).join(' ')");
+        results.put(task, List.of(pages.split(" ", -1)));
       }
       browser.screenshot("manual-search");
     }
