@@ -99,7 +99,10 @@ final class CliConventionsTest {
                   - {from: {app: web}, to: example.com, allow: [tcp/443]}
                   - {from: {app: web}, to: {app: db}, allow: [tcp/5432]}
                 """);
-    assertThat(weft(0, "check -f " + file)).contains("tests passed: 4");
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    assertThat(WeftMain.run(out, out, "check", "-f", file.toString())).as("%s", text).isZero();
+    assertThat(text.toString()).contains("tests passed: 4");
   }
 
   @Test
