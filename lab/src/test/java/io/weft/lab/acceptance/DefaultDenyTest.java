@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -210,6 +211,29 @@ class DefaultDenyTest {
         "allow: [{from: {role: ops}}], tests: [{from: {app: web}, to: {app: db}, deny: [tcp/22]}]");
     serve(one, "web", "--network blue -l app=web -l role=ops");
     eventually(() -> assertThat(one.run("weft status").out()).contains("test 1 of policy 'db'"));
+  }
+
+  @Test
+  void aHostThatHasNotHeardOfATestCannotBreakIt() throws InterruptedException {
+    String opening =
+        "{\"name\": \"open\", \"network\": \"blue\", \"select\": {\"app\": \"db\"}, \"allow\": [{\"ports\": [\"tcp/22\"]}]}";
+    eventually(() -> assertThat(two.sh("weft policy ls")).doesNotContain("db"));
+    two.partition();
+    CompletableFuture<String> response;
+    try {
+      apply("allow: [], tests: [{from: {app: web}, to: {app: db}, deny: [tcp/22]}]");
+      response =
+          CompletableFuture.supplyAsync(
+              () ->
+                  two.sh(
+                      "curl -s --unix-socket /run/weft/weft.sock -H 'Content-Type: application/json' -d '%s' weft/v1/policies"
+                          .formatted(opening)));
+      Thread.sleep(1_000); // the request must start on the old replica
+    } finally {
+      two.heal();
+    }
+    assertThat(response.join()).contains("test 1 of policy 'db'", "would be allowed");
+    assertThat(one.sh("weft policy ls")).doesNotContain("open");
   }
 
   @Test

@@ -22,6 +22,8 @@ import io.weft.overlay.input.InputText;
 import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Reach;
 import io.weft.overlay.records.EndpointRecord;
+import io.weft.overlay.registry.Capability;
+import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
@@ -52,6 +54,8 @@ public final class PolicyResource {
    */
   private volatile PolicyIndex latest = PolicyIndex.EMPTY;
 
+  private volatile int featureLevel;
+
   public PolicyResource(CoreClient calls, PolicyEnforcer enforcer) {
     this.enforcer = enforcer;
     this.calls = calls;
@@ -60,6 +64,7 @@ public final class PolicyResource {
   /** Follows the core's state. Call it on the control thread after each step. */
   public void observe(PolicyQueries core) {
     latest = core.policies();
+    featureLevel = core.registry().featureLevel();
   }
 
   public PolicyContext context() {
@@ -200,11 +205,7 @@ public final class PolicyResource {
     if (PolicyAdmission.concerns(policy)) {
       admit(admission(), policy);
     }
-    var _ = calls.freshness(false);
-    tests().require(List.of(policy), List.of(), _ -> "");
-    return calls
-        .submit(new PolicyCommands.ApplyPolicy(policy))
-        .thenApply(done -> PolicyViews.view(policy));
+    return apply(List.of(policy)).thenApply(done -> PolicyViews.view(policy));
   }
 
   @Route(
@@ -231,10 +232,7 @@ public final class PolicyResource {
           "only the first %d of these policies fit one batch; send the rest separately"
               .formatted(fitting));
     }
-    var _ = calls.freshness(false);
-    tests().require(policies, List.of(), _ -> "");
-    return calls
-        .submit(new PolicyCommands.ApplyPolicies(policies))
+    return apply(policies)
         .thenApply(done -> new PolicyBatchView(policies.stream().map(PolicyViews::view).toList()));
   }
 
@@ -277,6 +275,30 @@ public final class PolicyResource {
     return calls
         .submit(new PolicyCommands.RemovePolicy(found.isEmpty() ? name : found.getFirst().id()))
         .thenApply(done -> new RemovedPolicyView(name));
+  }
+
+  /**
+   * Running the latest tests takes a read barrier, which costs as much as the write. A host that
+   * knows of no test therefore lets the registry confirm that there is none.
+   */
+  private CompletableFuture<CommandResult.Answer> apply(List<Policy> policies) {
+    if (tests().concern(policies) || !Capability.POLICY_TESTS.availableAt(featureLevel)) {
+      return testAndApply(policies);
+    }
+    return calls
+        .submit(new PolicyCommands.ApplyPolicies(policies, true))
+        .exceptionallyComposeAsync(
+            refusal ->
+                calls.registry(RegistryView::policyIndex).tested().isEmpty()
+                    ? CompletableFuture.failedFuture(refusal)
+                    : testAndApply(policies),
+            Thread::startVirtualThread);
+  }
+
+  private CompletableFuture<CommandResult.Answer> testAndApply(List<Policy> policies) {
+    var _ = calls.freshness(false);
+    tests().require(policies, List.of(), _ -> "");
+    return calls.submit(new PolicyCommands.ApplyPolicies(policies));
   }
 
   private PolicyAdmission admission() {

@@ -27,14 +27,19 @@ import java.util.stream.Stream;
 public record PolicyTests(Supplier<PolicyContext> contexts, Supplier<PolicyIndex> current) {
   private static final int MAX_NAMED = 5;
 
+  /** Whether a change that applies these policies has any test to run. */
+  boolean concern(List<Policy> applied) {
+    return !current.get().tested().isEmpty()
+        || applied.stream().anyMatch(policy -> !policy.tests().isEmpty());
+  }
+
   /**
    * Throws an {@link ApiException} that names the failures. {@code location} gives a policy's
    * "FILE:LINE: ", or nothing.
    */
   public void require(
       List<Policy> applied, List<String> removedIds, Function<Policy, String> location) {
-    if (current.get().tested().isEmpty()
-        && applied.stream().allMatch(policy -> policy.tests().isEmpty())) {
+    if (!concern(applied)) {
       return;
     }
     PolicyContext context = contexts.get();

@@ -207,6 +207,26 @@ class PolicyRulesTest {
   }
 
   @Test
+  void aChangeThatRanNoTestsIsRefusedWhileAPolicyHasSome() {
+    var untested = new PolicyCommands.ApplyPolicies(List.of(DB), true);
+    commands.done(RaiseFeatureLevel.to(6, commands.state));
+    assertThat(commands.refused(untested).message()).contains("requires feature level 7");
+    commands.done(RaiseFeatureLevel.to(7, commands.state));
+    commands.done(untested);
+
+    var test = new Assertion("app=web", "app=db", List.of(), List.of(PortRange.parse("tcp/22")));
+    commands.done(
+        new ApplyPolicy(
+            new Policy(
+                "t", "red", ALL, Map.of(), false, false, false, false, false, List.of(test))));
+    assertThat(commands.refused(untested).code()).isEqualTo(RefusalCode.CONFLICT);
+    commands.done(new PolicyCommands.ApplyPolicies(List.of(DB)));
+
+    commands.done(new RemovePolicy("t"));
+    commands.done(untested);
+  }
+
+  @Test
   void allPoliciesTogetherFitASnapshot() {
     LabelSelector wide = new LabelSelector(new TreeMap<>(Map.of("a", "x".repeat(8_000))));
     List<Policy> all =

@@ -4,6 +4,7 @@ import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.Policy;
+import io.weft.overlay.registry.RefusalCode;
 import io.weft.overlay.registry.RegistryLimits;
 import io.weft.overlay.registry.codec.EncodedPolicy;
 import io.weft.overlay.registry.codec.PolicyCodec;
@@ -101,8 +102,17 @@ public final class PolicyCommands {
     }
   }
 
-  /** Creates or replaces all of these policies, or none. */
-  public record ApplyPolicies(List<Policy> policies) implements RegistryCommand {
+  /**
+   * Creates or replaces all of these policies, or none.
+   *
+   * @param unlessTested refuse if any stored policy has tests, because the sender ran none
+   */
+  public record ApplyPolicies(List<Policy> policies, boolean unlessTested)
+      implements RegistryCommand {
+    public ApplyPolicies(List<Policy> policies) {
+      this(policies, false);
+    }
+
     /** Splits policies, in order, into lists that each fit one command. */
     public static List<List<Policy>> batches(List<Policy> policies) {
       List<List<Policy>> batches = new ArrayList<>();
@@ -121,8 +131,8 @@ public final class PolicyCommands {
 
     @Override
     public Capability requirement() {
-      return Capability.MANY_POLICIES.orHigher(
-          policies.stream().map(policy -> new ApplyPolicy(policy).requirement()));
+      return (unlessTested ? Capability.POLICY_TESTS : Capability.MANY_POLICIES)
+          .orHigher(policies.stream().map(policy -> new ApplyPolicy(policy).requirement()));
     }
 
     @Override
@@ -132,13 +142,17 @@ public final class PolicyCommands {
 
     @Override
     public CommandResult apply(RegistryData data) {
-      return PolicyRules.apply(data, policies);
+      return unlessTested && !data.policies.tested().isEmpty()
+          ? new CommandResult.Refused(
+              RefusalCode.CONFLICT, "a policy with tests was applied at the same time; try again")
+          : PolicyRules.apply(data, policies);
     }
 
     @Override
     public void encode(Command.Builder envelope) {
       envelope
           .getApplyPoliciesBuilder()
+          .setUnlessTested(unlessTested)
           .addAllPolicies(policies.stream().map(PolicyCodec::encode).toList());
     }
 
@@ -191,7 +205,7 @@ public final class PolicyCommands {
         for (var proto : envelope.getApplyPolicies().getPoliciesList()) {
           policies.add(PolicyCodec.decode(proto));
         }
-        yield new ApplyPolicies(policies);
+        yield new ApplyPolicies(policies, envelope.getApplyPolicies().getUnlessTested());
       }
       case REMOVE_POLICY -> new RemovePolicy(envelope.getRemovePolicy().getName());
       default -> null;
