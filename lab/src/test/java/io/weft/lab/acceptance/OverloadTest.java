@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Real agents with default settings recover from CPU starvation and a restart of all of them. */
 @Tag("netns")
 final class OverloadTest {
-  /** About a third of what a new, idle host uses. */
+  /** Less than a new, idle host uses. */
   private static final double CORES_PER_HOST = 0.01;
 
   private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(5);
@@ -81,8 +81,12 @@ final class OverloadTest {
     try (var _ = new CpuQuota(lab, CORES_PER_HOST * lab.hosts())) {
       Thread.sleep(duration);
       long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
-      while (trouble().stream().noneMatch(warning -> warning.contains("cpu-starved"))) {
-        assertThat(deadline - System.nanoTime()).as("status names the cause").isPositive();
+      for (List<String> seen = trouble();
+          seen.stream().noneMatch(warning -> warning.contains("cpu-starved"));
+          seen = trouble()) {
+        assertThat(deadline - System.nanoTime())
+            .as("status names the cause: %s", seen)
+            .isPositive();
         Thread.sleep(2_000);
       }
       assertCarries(out, in);

@@ -7,6 +7,7 @@ import io.weft.node.api.ErrorKind;
 import io.weft.node.api.view.FreshnessView;
 import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.control.HostOptions;
+import io.weft.overlay.agent.control.LoadController;
 import io.weft.overlay.agent.query.ClusterQueries;
 import io.weft.overlay.agent.query.EndpointQueries;
 import io.weft.overlay.agent.query.HostQueries;
@@ -80,13 +81,19 @@ public final class CoreClient {
       if (e.getCause() instanceof ApiException refused) {
         throw refused;
       }
-      throw new ApiException(
-          ErrorKind.REFUSED,
-          loop.stretch() > 1
-              ? "the agent is overloaded and did not respond; reduce this host's load, raise its CPU limit, or check for a slow disk"
-              : "the agent did not respond; see its log",
-          e);
+      throw new ApiException(ErrorKind.REFUSED, noResponse(loop.stretch()), e);
     }
+  }
+
+  /** Names the warning's code, because an agent this short of CPU time cannot report its status. */
+  static String noResponse(int stretch) {
+    if (stretch >= LoadController.STARVED_STRETCH) {
+      return "the agent is short of CPU time (%s) and did not respond; %s"
+          .formatted(LoadController.STARVED, LoadController.REMEDY);
+    }
+    return stretch > 1
+        ? "the agent is overloaded and did not respond; reduce this host's load, raise its CPU limit, or check for a slow disk"
+        : "the agent did not respond; see its log";
   }
 
   public <T> T registry(Function<RegistryView, T> query) {

@@ -20,7 +20,11 @@ public final class LoadController implements Controller {
           "tunnels-indirect",
           "not-synchronized");
 
-  private static final int STARVED_STRETCH = 4;
+  /** The lowest stretch that a backlog alone cannot cause. */
+  public static final int STARVED_STRETCH = 4;
+
+  public static final String REMEDY =
+      "reduce this host's load, or raise the agent's CPU limit or the VM's CPU credits";
 
   /** How long CPU starvation must last to be reported; longer than the load spike at startup. */
   private static final long REPORT_AFTER_MILLIS = 10_000;
@@ -101,7 +105,7 @@ public final class LoadController implements Controller {
           Problem.warn(
               STARVED,
               "the agent is short of CPU time, so it connects and detects failures more slowly",
-              "reduce this host's load, or raise the agent's CPU limit or the VM's CPU credits"));
+              REMEDY));
     }
   }
 }
