@@ -249,7 +249,7 @@ class FeatureLevelTest {
     int values = schema.getEnumTypes().stream().mapToInt(type -> type.getValues().size()).sum();
     assertThat(fields(schema.getMessageTypes()) + values)
         .as("registry.proto changed: override RegistryCommand.requirement, then update this count")
-        .isEqualTo(396);
+        .isEqualTo(397);
   }
 
   private static int fields(List<Descriptor> types) {
