@@ -263,6 +263,14 @@ class DockerRouterTest {
   }
 
   @Test
+  void aDeletedUplinkIsRepairedWhileTheAgentRuns() {
+    serve(one, "app", "--network blue");
+    awaitOutput(one, fetch("app", OUTSIDE), "h254");
+    one.sh("ip link delete wfu0");
+    awaitOutput(one, fetch("app", OUTSIDE), "h254");
+  }
+
+  @Test
   void onlyARuleForExactlyTheGatewayOpensTheHostThere() {
     String gateway = one.sh("docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' blue");
     String policy =

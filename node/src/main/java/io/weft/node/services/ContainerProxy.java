@@ -77,7 +77,7 @@ public final class ContainerProxy implements Manager, AutoCloseable {
   /** Only a pass reports that the proxy is full. */
   @Override
   public boolean guard() {
-    return !proxied.isEmpty();
+    return listeners.isFull();
   }
 
   @Override

@@ -88,10 +88,10 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
         "remove the cause, or publish on 0.0.0.0 to serve only IPv4");
   }
 
-  /** Only a pass finds out that the proxy is full. */
+  /** Only a pass reports that the proxy is full. */
   @Override
   public boolean guard() {
-    return !applied.isEmpty();
+    return listeners.isFull();
   }
 
   @Override

@@ -82,6 +82,12 @@ class PolicyEnforcerTest {
   }
 
   @Test
+  void installedRulesNeedNoFurtherPass() {
+    rig.enforce(DB);
+    assertThat(host.enforcer.needsPass()).isEqualTo(!host.enforcer.hostSide());
+  }
+
+  @Test
   void aPolicyGetsItsRulesWithItsFirstEndpoint() throws IOException {
     String policy = DB.replace("app: db", "app: late");
     rig.enforce(policy);

@@ -407,6 +407,7 @@ class PublishedPortsTest {
   @Test
   void aFullProxyResetsNewConnectionsAndEvictsOldFlows() throws IOException {
     proxy("::/0");
+    assertThat(hosts.getFirst().proxy.guard()).as("an idle proxy asks for a pass").isFalse();
     List<Socket> open = new ArrayList<>();
     for (int i = 0; i < MAX_FLOWS; i++) {
       open.add(ServiceRig.connect(client, "2001:db8::1", PORT));
@@ -425,6 +426,7 @@ class PublishedPortsTest {
       }
     }
     assertThat(rig.one.sh("ss -Hun dst 10.32.9.9").lines()).hasSize(MAX_FLOWS);
+    assertThat(hosts.getFirst().proxy.guard()).as("a full proxy asks for a pass").isTrue();
     proxy("::/0");
     assertThat(hosts.getFirst().proxyFailures.getFirst().text()).contains("too many connections");
 

@@ -7,6 +7,7 @@ import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ffi.MissingCapabilityException;
 import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkException;
+import io.weft.linux.netlink.NetlinkSubscription;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.overlay.agent.control.Problem;
@@ -50,12 +51,16 @@ import org.jspecify.annotations.Nullable;
 public final class RouterController implements AutoCloseable {
   private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int WAIT_MILLIS = 200;
+  private static final int QUIET_CALLS_PER_AUDIT = 6;
 
   private final ControlPlane control;
   private final DockerRouter router;
   private final Function<String, List<InetAddress>> reported;
   private final Runnable firewallChanged;
   private @Nullable NetlinkWatch firewall;
+  private final NetlinkSubscription links =
+      new NetlinkSubscription(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS | NetlinkWatch.ADDRESSES);
+  private long quietCalls;
 
   /** The gateways that Docker reports and that no endpoint has, by network ID. */
   private final Map<String, List<InetAddress>> aliases = new HashMap<>();
@@ -194,8 +199,14 @@ public final class RouterController implements AutoCloseable {
         });
   }
 
-  /** Retries failures, drops the containers that left without a call, and repairs the router. */
+  /**
+   * Retries failures, drops the containers that left without a call, and repairs the router. While
+   * the host's links do not change, most calls do nothing.
+   */
   public synchronized void audit() {
+    if (stopped || !takeAudit()) {
+      return;
+    }
     failure = "";
     attempt(
         () -> {
@@ -212,6 +223,17 @@ public final class RouterController implements AutoCloseable {
           router.audit(
               all.values().stream().flatMap(List::stream).map(Member::leg).distinct().toList());
         });
+  }
+
+  private boolean takeAudit() {
+    // Nothing here announces that a remote endpoint has taken an alias.
+    if (!links.take(() -> quietCalls = 0).isEmpty()
+        || !problems.isEmpty()
+        || !router.known().equals(router.served())
+        || aliases.values().stream().anyMatch(addresses -> !addresses.isEmpty())) {
+      quietCalls = 0;
+    }
+    return quietCalls++ % QUIET_CALLS_PER_AUDIT == 0;
   }
 
   /** Repairs the router's rules in the host's firewall. */
@@ -365,6 +387,7 @@ public final class RouterController implements AutoCloseable {
     if (firewall != null) {
       firewall.close();
     }
+    links.close();
     router.close();
   }
 }
