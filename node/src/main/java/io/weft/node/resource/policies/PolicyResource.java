@@ -1,5 +1,6 @@
 package io.weft.node.resource.policies;
 
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
@@ -246,7 +247,7 @@ public final class PolicyResource {
               name = "network",
               description = "Required if several networks have a policy of this name.")
           @Nullable String network) {
-    var _ = calls.freshness(false);
+    var _ = calls.<Long>await(HostInput.Confirm::new);
     PolicyIndex index = calls.registry(RegistryView::policyIndex);
     List<Policy> found =
         (network == null ? index.networksWithAudited() : Set.of(network))
@@ -296,7 +297,7 @@ public final class PolicyResource {
   }
 
   private CompletableFuture<CommandResult.Answer> testAndApply(List<Policy> policies) {
-    var _ = calls.freshness(false);
+    var _ = calls.<Long>await(HostInput.Confirm::new);
     tests().require(policies, List.of(), _ -> "");
     return calls.submit(new PolicyCommands.ApplyPolicies(policies));
   }
