@@ -222,6 +222,14 @@ final class DirectionRules {
 
   /** Writes a chain that accepts what these rules match, and returns its name. */
   String allowing(String chain, int vni, List<FilterPolicy.Rule> allowed) {
+    return allowing(chain, vni, allowed, FAMILIES);
+  }
+
+  /**
+   * For a chain that only these IP versions reach. The kernel finds a rule's set by a linear
+   * search, so unused rules and sets slow every change.
+   */
+  String allowing(String chain, int vni, List<FilterPolicy.Rule> allowed, List<Boolean> families) {
     rules.chain(chain);
     Set<String> granted = new HashSet<>();
     for (FilterPolicy.Rule rule : allowed) {
@@ -267,6 +275,7 @@ final class DirectionRules {
             chain,
             vni,
             SetNames.peers(vni, group),
+            families,
             this::peer,
             NamedSet::of,
             match -> match.jump(ports));
@@ -316,6 +325,7 @@ final class DirectionRules {
           chain,
           vni,
           SetNames.peerPort(vni, port.name()),
+          FAMILIES,
           Field::destination,
           DirectionRules::withPort,
           match -> finish.accept(ingress && bridged ? match.outByName(DeviceNames.VXLAN) : match));
@@ -328,13 +338,14 @@ final class DirectionRules {
       String chain,
       int vni,
       String set,
+      List<Boolean> families,
       Function<Boolean, Field> field,
       BiFunction<String, Field, NamedSet> lookup,
       Consumer<RuleWriter> finish) {
     if (!bridged && !ingress) {
       return;
     }
-    for (boolean ipv6 : FAMILIES) {
+    for (boolean ipv6 : families) {
       Field peer = field.apply(ipv6);
       NamedSet assigned = NamedSet.of(SetNames.family(SetNames.addresses(vni), ipv6), peer);
       finish.accept(

@@ -1,5 +1,7 @@
 package io.weft.hostnet.policy;
 
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.netlink.NetlinkException;
 import io.weft.linux.nftables.SetContents;
@@ -107,8 +109,9 @@ public final class HostFilter {
     return names;
   }
 
-  boolean isInstalled() {
-    return installed;
+  /** Whether the rules are installed, and stay right until the plan or the kernel changes. */
+  boolean isSettled() {
+    return installed && !published.isWaiting();
   }
 
   PolicyTables tables() {
@@ -242,7 +245,7 @@ public final class HostFilter {
             desired.networks().stream().map(network -> layoutOf(network, state)).toList(),
             Stream.of(SetNames.PREFIXES, RoutedEgress.PREFIX, PublishedSets.PREFIX)
                 .flatMap(prefix -> contents.names(prefix).stream())
-                .toList(),
+                .collect(Collectors.toCollection(TreeSet::new)),
             desired.anyEgress(),
             guardsPublished,
             clientChecks,

@@ -1,5 +1,6 @@
 package io.weft.hostnet.policy;
 
+import java.util.SortedSet;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.vxlan.desired.ConntrackZones;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 record Layout(
     KernelSupport kernel,
     List<Network> networks,
-    List<String> filledSets,
+    SortedSet<String> filledSets,
     boolean anyEgress,
     boolean anyIngress,
     List<List<IpBlock>> clientChecks,
@@ -154,10 +155,8 @@ record Layout(
    */
   void forPrefixes(String set, boolean ipv6, Field address, BiConsumer<String, Field> action) {
     String start = SetNames.prefixes(set, ipv6);
-    for (String name : filledSets) {
-      if (name.startsWith(start)) {
-        action.accept(name, address.prefix(Integer.parseInt(name.substring(start.length()))));
-      }
+    for (String name : filledSets.subSet(start, start + Character.MAX_VALUE)) {
+      action.accept(name, address.prefix(Integer.parseInt(name.substring(start.length()))));
     }
   }
 }

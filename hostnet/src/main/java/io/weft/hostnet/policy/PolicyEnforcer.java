@@ -240,7 +240,7 @@ public final class PolicyEnforcer {
 
   /** Whether to apply again although neither the plan nor a notification asks for it. */
   public boolean needsPass() {
-    return onHost == null || !hostSide() || !onHost.isInstalled() || holder().isLost();
+    return onHost == null || !hostSide() || !onHost.isSettled() || holder().isLost();
   }
 
   /** The holder of this host's owned tables, which other managers share. */

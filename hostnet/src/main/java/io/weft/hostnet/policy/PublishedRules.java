@@ -102,7 +102,8 @@ final class PublishedRules {
         for (FilterPolicy policy : ingress.policies(network)) {
           NamedSet selected = byDestination.apply(PublishedSets.selected(network.vni(), policy));
           if (layout.hasElements(selected.name())) {
-            String allowed = allowing(chain, network, policy, policy.rules());
+            String allowed = "published-" + SetNames.digest(chain + " " + policy.name());
+            ingress.allowing(allowed, network.vni(), policy.rules(), List.of(ipv6));
             rules.rule(chain).family(ipv6).in(selected).jump(allowed);
             countDenial(rules.rule(DENY).family(ipv6).in(selected), policy);
           }
@@ -134,12 +135,6 @@ final class PublishedRules {
         }
       }
     }
-  }
-
-  private String allowing(
-      String kind, Layout.Network network, FilterPolicy policy, List<FilterPolicy.Rule> allowed) {
-    String chain = "published-" + SetNames.digest(kind + " " + policy.name());
-    return ingress.allowing(chain, network.vni(), allowed);
   }
 
   private void countDenial(RuleWriter rule, FilterPolicy policy) {

@@ -52,6 +52,7 @@ final class PublishedSets {
   /** The addresses of local endpoints in routed networks, by endpoint ID. */
   private final Map<String, Set<InetAddress>> addresses = new HashMap<>();
 
+  private Set<String> starting = Set.of();
   private List<Object> inputs = List.of();
   private List<SetElement> elements = List.of();
 
@@ -64,13 +65,14 @@ final class PublishedSets {
     owners = Map.of();
     addresses.clear();
     seenNanos.clear();
+    starting = Set.of();
     inputs = List.of();
     return List.of();
   }
 
   /** The elements, given the ports of {@link DockerGateways} as of this plan. */
   List<SetElement> elements(DesiredPolicy desired, DockerGateways.Ports docker) {
-    Set<String> starting = starting(docker);
+    starting = starting(docker);
     List<Object> next =
         List.of(
             docker,
@@ -79,10 +81,15 @@ final class PublishedSets {
                 .map(n -> List.of(n.vni(), n.known(), n.policies(), n.ports(), n.gateway()))
                 .toList());
     if (followAddresses(desired) || !next.equals(inputs)) {
-      elements = classify(desired, docker, starting);
+      elements = classify(desired, docker);
     }
     inputs = next;
     return elements;
+  }
+
+  /** Whether the elements will change with time alone. */
+  boolean isWaiting() {
+    return !starting.isEmpty();
   }
 
   /** The ports whose containers may still be starting. Those of the first pass are older. */
@@ -124,8 +131,7 @@ final class PublishedSets {
     return !changed.isEmpty();
   }
 
-  private List<SetElement> classify(
-      DesiredPolicy desired, DockerGateways.Ports docker, Set<String> starting) {
+  private List<SetElement> classify(DesiredPolicy desired, DockerGateways.Ports docker) {
     Map<String, List<DesiredPolicy.Endpoint>> filters = desired.publishedFilters();
     List<SetElement> found = new ArrayList<>();
     Map<String, String> unplanned = new HashMap<>(docker.byWeftPort());

@@ -1,5 +1,6 @@
 package io.weft.hostnet.policy;
 
+import java.util.TreeSet;
 import io.weft.linux.conntrack.Conntrack;
 import io.weft.linux.conntrack.ConntrackEntry;
 import io.weft.linux.ffi.LibcException;
@@ -79,7 +80,7 @@ final class Zones {
           .ifPresent(
               vni -> found.add(new Layout.Network(vni, true, false, List.of(), addressesOf(link))));
     }
-    applied = new Layout(kernel, found, List.of(), false, false, List.of(), false, false);
+    applied = new Layout(kernel, found, new TreeSet<>(), false, false, List.of(), false, false);
   }
 
   private List<IpPrefix> addressesOf(LinkState bridge) {

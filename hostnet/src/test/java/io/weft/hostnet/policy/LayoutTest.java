@@ -1,5 +1,6 @@
 package io.weft.hostnet.policy;
 
+import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.IpPrefix;
@@ -69,7 +70,7 @@ class LayoutTest {
   }
 
   private static Map<Integer, Integer> zones(Layout.Network... networks) {
-    return new Layout(null, List.of(networks), List.of(), false, false, List.of(), false, false)
+    return new Layout(null, List.of(networks), new TreeSet<>(), false, false, List.of(), false, false)
         .zones();
   }
 }
