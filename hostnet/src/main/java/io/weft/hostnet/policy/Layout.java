@@ -1,6 +1,5 @@
 package io.weft.hostnet.policy;
 
-import java.util.SortedSet;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.vxlan.desired.ConntrackZones;
@@ -9,6 +8,7 @@ import io.weft.vxlan.desired.IpBlock;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;

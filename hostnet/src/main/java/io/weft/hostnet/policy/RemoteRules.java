@@ -46,7 +46,13 @@ final class RemoteRules {
       String unconfirmed = SetNames.peers(vni, FilterNetwork.UNCONFIRMED);
       String identify = identify();
       shared.matchAddress(
-          entry, vni, unconfirmed, Protocols.FAMILIES, shared::peer, NamedSet::of, match -> match.jump(identify));
+          entry,
+          vni,
+          unconfirmed,
+          Protocols.FAMILIES,
+          shared::peer,
+          NamedSet::of,
+          match -> match.jump(identify));
     }
     shared.jumpOnTunnel(base, vni, entry);
   }
@@ -121,7 +127,14 @@ final class RemoteRules {
   }
 
   private void jumpByAddress(String chain, String set, String target) {
-    shared.matchAddress(chain, vni, set, Protocols.FAMILIES, this::address, NamedSet::of, match -> match.jump(target));
+    shared.matchAddress(
+        chain,
+        vni,
+        set,
+        Protocols.FAMILIES,
+        this::address,
+        NamedSet::of,
+        match -> match.jump(target));
   }
 
   private RuleWriter toGroupMac(String chain) {

@@ -1,12 +1,12 @@
 package io.weft.hostnet.policy;
 
-import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.IpPrefix;
 import io.weft.vxlan.desired.ConntrackZones;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +70,8 @@ class LayoutTest {
   }
 
   private static Map<Integer, Integer> zones(Layout.Network... networks) {
-    return new Layout(null, List.of(networks), new TreeSet<>(), false, false, List.of(), false, false)
+    return new Layout(
+            null, List.of(networks), new TreeSet<>(), false, false, List.of(), false, false)
         .zones();
   }
 }

@@ -1,6 +1,5 @@
 package io.weft.node.resource.policies;
 
-import io.weft.overlay.agent.control.HostInput;
 import io.weft.hostnet.policy.DropCounters;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.hostnet.policy.PolicyEnforcer;
@@ -18,6 +17,7 @@ import io.weft.node.control.CoreClient;
 import io.weft.node.http.Param;
 import io.weft.node.http.Route;
 import io.weft.node.input.PolicyViews;
+import io.weft.overlay.agent.control.HostInput;
 import io.weft.overlay.agent.query.PolicyQueries;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.policy.PolicyEvaluator;
