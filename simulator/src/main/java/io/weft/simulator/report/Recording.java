@@ -1,5 +1,8 @@
 package io.weft.simulator.report;
 
+import java.util.stream.IntStream;
+import io.weft.simulator.scenario.Scenario;
+import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.ServiceStep;
@@ -73,8 +76,18 @@ public final class Recording implements RunObserver {
     }
   }
 
+  /** For hosts that are numbered from 1. */
   public Recording(int hosts) {
-    this.matrix = hosts <= MAX_MATRIX_HOSTS;
+    this(IntStream.rangeClosed(1, hosts).toArray());
+  }
+
+  /** A scenario's numbers may have gaps, as they do after shrinking. */
+  public Recording(Scenario scenario) {
+    this(scenario.hosts().stream().mapToInt(ScenarioHost::number).toArray());
+  }
+
+  private Recording(int[] hosts) {
+    this.matrix = hosts.length <= MAX_MATRIX_HOSTS;
     this.sides = new Sides(hosts);
   }
 

@@ -20,10 +20,12 @@ final class Sides {
   record Change(long atNanos, List<Side> sides) {}
 
   private final List<Change> changes = new ArrayList<>();
+  private final int[] hosts;
   private final BitSet[] cutOffFrom;
 
-  Sides(int hosts) {
-    cutOffFrom = new BitSet[hosts + 1];
+  Sides(int[] numbers) {
+    hosts = Arrays.stream(numbers).sorted().toArray();
+    cutOffFrom = new BitSet[Arrays.stream(hosts).max().orElse(0) + 1];
     Arrays.setAll(cutOffFrom, _ -> new BitSet());
   }
 
@@ -37,8 +39,8 @@ final class Sides {
   void update(
       long atNanos, BiPredicate<Integer, Integer> cut, BiConsumer<Integer, Integer> flipped) {
     Map<BitSet, List<Integer>> groups = new LinkedHashMap<>();
-    for (int host = 1; host < cutOffFrom.length; host++) {
-      for (int other = 1; other < cutOffFrom.length; other++) {
+    for (int host : hosts) {
+      for (int other : hosts) {
         if ((cut.test(host, other) || cut.test(other, host)) != separates(host, other)) {
           cutOffFrom[host].flip(other);
           flipped.accept(host, other);
@@ -49,7 +51,7 @@ final class Sides {
       }
     }
     List<Side> sides = new ArrayList<>();
-    groups.forEach((peers, hosts) -> sides.add(new Side(hosts, peers.stream().boxed().toList())));
+    groups.forEach((peers, side) -> sides.add(new Side(side, peers.stream().boxed().toList())));
     changes.add(new Change(atNanos, sides));
   }
 

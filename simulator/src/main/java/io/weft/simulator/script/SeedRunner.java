@@ -180,12 +180,12 @@ public final class SeedRunner<T extends Testbed> {
         new PlanShrinker(original, less -> execute(scenario, less, RunObserver.NONE, watchdog))
             .shrink(scenario);
     FaultPlan plan = smallest.plan();
-    Recording recording = new Recording(scenario.hosts().size());
+    Recording recording = new Recording(scenario);
     Outcome shrunk = execute(scenario, plan, recording, watchdog);
     checkReplay(smallest, shrunk);
     Optional<Anomaly> anomaly = recording.anomaly(shrunk.result());
     if (recording.truncated()) { // only now is it known which part of a long run to keep
-      recording = new Recording(scenario.hosts().size());
+      recording = new Recording(scenario);
       recording.focusOn(anomaly.map(Anomaly::atNanos).orElse(shrunk.result().virtualNanos()));
       checkReplay(shrunk, execute(scenario, plan, recording, watchdog));
     }

@@ -115,7 +115,7 @@ final class RunCommand implements Callable<Integer> {
     }
     Recording recording = null;
     if (report != null) {
-      recording = new Recording(concrete.hosts().size());
+      recording = new Recording(concrete);
       observers.add(recording);
     }
     RunResult result;

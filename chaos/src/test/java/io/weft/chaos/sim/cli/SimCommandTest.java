@@ -62,6 +62,22 @@ class SimCommandTest {
   }
 
   @Test
+  void aReportCoversAScenarioWhoseHostNumbersHaveGaps() throws IOException {
+    String file =
+        file(
+            """
+            hosts: [{name: h1}, {name: h2}, {number: 8, name: h8}]
+            duration: 20s
+            faults: [{at: 5s, for: 5s, partition: [[1, 2], [8]]}]
+            """);
+    Path report = folder.resolve("run.html");
+    Answer answer = weft("sim", "run", file, "--report", report.toString());
+
+    assertThat(answer.code()).as(answer.out() + answer.err()).isZero();
+    assertThat(report).content().contains("{\"hosts\":[8],\"cutOffFrom\":[1,2]}");
+  }
+
+  @Test
   void a_run_answers_with_the_contracts_keys_and_the_same_hash_each_time() throws IOException {
     String file = file(SMALL);
     String report = folder.resolve("run.html").toString();
