@@ -1,12 +1,11 @@
 package io.weft.simulator.report;
 
-import java.util.stream.IntStream;
-import io.weft.simulator.scenario.Scenario;
-import io.weft.simulator.scenario.ScenarioHost;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.fleet.ServiceStep;
 import io.weft.simulator.history.ClientHistory;
+import io.weft.simulator.scenario.Scenario;
+import io.weft.simulator.scenario.ScenarioHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
