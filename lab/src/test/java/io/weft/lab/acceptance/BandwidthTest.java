@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Limited containers exchange traffic with a namespace on host 2, and with the router outside. */
-@Tag("ci")
+@Tag("slow")
 @ExtendWith(SharedHosts.class)
 final class BandwidthTest {
   private static final String LABELS =
@@ -154,7 +154,6 @@ final class BandwidthTest {
   }
 
   @Test
-  @Tag("slow")
   void aNetworksDefaultEndsWithWeftDownAndReturnsWithTheAgent() throws Exception {
     Host host = hosts.host(3);
     host.sh("weft network create capped --subnet 10.186.0.0/16 --egress-bandwidth 4M");
@@ -172,7 +171,6 @@ final class BandwidthTest {
   }
 
   @Test
-  @Tag("slow")
   void aPodmanContainerIsLimited() throws Exception {
     Host host = hosts.host(3);
     String root = PodmanTest.podman5Root();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Compares the page in Chromium, the command line and Docker's containers. */
-@Tag("ci")
+@Tag("slow")
 @ExtendWith(SharedHosts.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DashboardTest {

@@ -69,6 +69,7 @@ final class DemoTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyThePartitionRaisesAlarms(@TempDir Path dir) throws Exception {
     AcceptanceLab.requireNamespaces();
     Path out = dir.resolve("out");

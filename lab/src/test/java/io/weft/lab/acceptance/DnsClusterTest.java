@@ -97,6 +97,7 @@ final class DnsClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void namesOutliveAnAgentWhileItsDataPlaneResponds() throws Exception {
     lab.lab().kill(2);
     try {

@@ -95,6 +95,7 @@ class DockerEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void theGatewayBridgeFollowsTheEnginesDefaults() {
     serve(host, "old", "--network blue --restart always -p 8080:80");
     host.sh("weft network update spare --docker-interfaces one");
@@ -190,6 +191,7 @@ class DockerEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void backendStatesSurviveRestartsOfTheEngineAndTheAgent() {
     host.sh("weft service create door --network blue --select app=web --port 80 --health none");
     serve(host, "again", "--network blue -l app=web --restart always");
@@ -252,6 +254,7 @@ class DockerEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void anEngineInItsOwnMountNamespaceWorks() {
     Programs.require("dnsmasq", "dig");
     hosts
@@ -303,6 +306,7 @@ class DockerEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void theEngineDoesNotWaitForAHostThatIsDown() throws IOException {
     serve(host, "kept", "--network blue");
     host.sh("docker stop kept");

@@ -98,6 +98,7 @@ class DockerFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void aContainerRemovedWhileTheAgentIsKilledIsReleasedWhenItReturns() {
     serve(two, "doomed", "--network blue");
     String ip = address(two, "doomed");

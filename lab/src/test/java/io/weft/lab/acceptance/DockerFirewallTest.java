@@ -214,6 +214,7 @@ class DockerFirewallTest {
   }
 
   @Test
+  @Tag("slow")
   void firewalld() {
     host.stopDocker();
     host.sh(SERVICE + "start firewalld");

@@ -65,7 +65,7 @@ class DockerLeaveTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void aHostLeavesBeforeItsStackStopsAndReturnsAsANewHost() throws Exception {
     String before = host.client().status().node();
     host.sh("cd /var/lib/weft; mkdir -p discarded/1; touch registry-2027-01-05T101500.123Z.backup");

@@ -220,6 +220,7 @@ class DockerRouterTest {
   }
 
   @Test
+  @Tag("slow")
   void aLiveRestoreAndAnAbsentAgentChangeNothing() {
     serve(one, "app", "--network dual -p 8080:80");
     assertSees("app", "dual");

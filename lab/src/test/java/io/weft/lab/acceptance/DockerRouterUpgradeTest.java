@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Running containers of the last release's modes move behind the router, and return after a reboot.
  */
-@Tag("ci")
+@Tag("slow")
 final class DockerRouterUpgradeTest {
   private static final List<String> MODES = List.of("hidden", "two", "auto");
 

@@ -88,6 +88,7 @@ class DomainEgressTest {
   }
 
   @Test
+  @Tag("slow")
   void enforcingKeepsWhatContainersResolvedBeforeARestart() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("domain-rollout", 1)) {
       Host host = hosts.host(1);

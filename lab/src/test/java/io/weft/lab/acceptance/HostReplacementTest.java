@@ -64,6 +64,7 @@ final class HostReplacementTest {
   }
 
   @Test
+  @Tag("slow")
   void anAdminThatWasRemovedByMistakeReturnsOnlyWithANewToken() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("readmit", 2)) {
       Host first = hosts.host(1);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Declares identities and connection limits on a real cluster. */
-@Tag("ci")
+@Tag("slow")
 @Tag("netns")
 @ExtendWith(SharedLab.class)
 final class IdentityCommandTest {

@@ -30,7 +30,7 @@ final class OverloadTest {
   private long phaseNanos = System.nanoTime();
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void sixHosts() throws Exception {
     run(6, Duration.ofSeconds(20));
   }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestInstance;
  * Generates containers and policies from a seed, sends real packets along every kind of path, and
  * compares them with both {@code explain} commands and the reach report.
  */
-@Tag("ci")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PolicyDifferentialTest {
   private static final List<String> APPS = List.of("web", "db", "job");
@@ -107,13 +107,11 @@ class PolicyDifferentialTest {
 
   /** This seed has a rule for the range of Docker's bridges, whose addresses Docker masquerades. */
   @Test
-  @Tag("slow")
   void theHostIsNotAdmittedByABridgesAddress() {
     compare(383_609_744, 4);
   }
 
   @Test
-  @Tag("slow")
   void neitherDoesOneOfTenThousand() {
     long seed = Long.getLong("weft.seed", new Random().nextInt(1 << 30));
     List<String> failures = new ArrayList<>();

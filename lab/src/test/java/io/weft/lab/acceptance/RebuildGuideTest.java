@@ -107,7 +107,7 @@ final class RebuildGuideTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void aBackupFromBeforeACompromiseUndoesItsChangesAndKeepsItsRevocation() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("compromise")) {
       Host first = hosts.host(1);

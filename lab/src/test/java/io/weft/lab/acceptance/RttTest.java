@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Round trips by the command line, among running agents. */
 @Tag("netns")
-@Tag("ci")
+@Tag("slow")
 @ExtendWith(SharedLab.class)
 final class RttTest {
   private static final int HOSTS = SharedLab.HOSTS;

@@ -38,6 +38,16 @@ record StoredRelease(Path directory) {
     }
   }
 
+  static List<StoredRelease> firstAndLast() throws IOException {
+    List<StoredRelease> all = all();
+    return List.of(all.getFirst(), all.getLast());
+  }
+
+  static List<StoredRelease> inBetween() throws IOException {
+    List<StoredRelease> all = all();
+    return all.subList(1, all.size() - 1);
+  }
+
   Path data() {
     return directory.resolve("data.tar.xz");
   }

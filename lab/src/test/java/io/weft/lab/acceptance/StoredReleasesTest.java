@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -32,9 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * after the release stopped, whatever today's date is.
  */
 @Tag("ci")
-@ParameterizedClass(name = "{0}")
-@MethodSource("io.weft.lab.acceptance.StoredRelease#all")
 final class StoredReleasesTest {
+  private static final String RELEASES = "io.weft.lab.acceptance.StoredRelease#";
   private static final Duration DOWNTIME = Duration.ofHours(1);
   private static final String UNPACKED = "/run/stored";
 
@@ -42,7 +39,7 @@ final class StoredReleasesTest {
   private static final Set<String> DIFFER_AFTER_A_RESTORE =
       Set.of("tokens", "voters", "registry/changes");
 
-  @Parameter private StoredRelease release;
+  private StoredRelease release;
   private DockerHosts hosts;
   private String weft;
 
@@ -53,9 +50,10 @@ final class StoredReleasesTest {
     }
   }
 
-  @Test
-  void aClusterLosesNothingInAFullStopAndItsBackupRestores() throws Exception {
-    createHosts(5);
+  @ParameterizedTest
+  @MethodSource(RELEASES + "firstAndLast")
+  void aClusterLosesNothingInAFullStopAndItsBackupRestores(StoredRelease stored) throws Exception {
+    createHosts(stored, 5);
     List<Integer> cluster = List.of(1, 2, 3, 4);
     cluster.forEach(host -> install(host, "h" + host));
     start(cluster);
@@ -94,10 +92,18 @@ final class StoredReleasesTest {
     assertNothingWasDamaged(cluster);
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource(RELEASES + "inBetween")
+  void soDoesAClusterOfAnyOtherRelease(StoredRelease stored) throws Exception {
+    aClusterLosesNothingInAFullStopAndItsBackupRestores(stored);
+  }
+
   /** A replica skips the entries that it has, so only a voter without one shows their effect. */
-  @Test
-  void theRaftSnapshotAndLogReplayToTheSameRegistry() throws Exception {
-    createHosts(2);
+  @ParameterizedTest
+  @MethodSource(RELEASES + "all")
+  void theRaftSnapshotAndLogReplayToTheSameRegistry(StoredRelease stored) throws Exception {
+    createHosts(stored, 2);
     List<Integer> voters = List.of(1, 2);
     for (int host : voters) {
       install(host, "h" + host);
@@ -108,9 +114,10 @@ final class StoredReleasesTest {
     assertNothingWasDamaged(voters);
   }
 
-  @Test
-  void aRecoveredVoterOpensAfterACrash() throws Exception {
-    createHosts(1);
+  @ParameterizedTest
+  @MethodSource(RELEASES + "all")
+  void aRecoveredVoterOpensAfterACrash(StoredRelease stored) throws Exception {
+    createHosts(stored, 1);
     install(1, "recovered");
     spawnAgent(1);
     assertListings(release.listings("recovered"), List.of(1));
@@ -120,7 +127,8 @@ final class StoredReleasesTest {
     assertNothingWasDamaged(List.of(1));
   }
 
-  private void createHosts(int count) throws IOException {
+  private void createHosts(StoredRelease stored, int count) throws IOException {
+    release = stored;
     Programs.require("tar", "xz", "ping");
     Prerequisite.TOOLS.require(Lab.canHaveClocks(), "install libfaketime");
     hosts = DockerHosts.create("stored-" + release, count);

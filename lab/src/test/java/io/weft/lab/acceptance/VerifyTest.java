@@ -79,7 +79,7 @@ final class VerifyTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void concurrentRunsPassAndAWorkloadLosesNoPacket() throws Exception {
     lab.untilAllPing(workload);
     ValidatingClient api = new ValidatingClient(lab.client(2));
@@ -101,7 +101,7 @@ final class VerifyTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void badInputGetsOneLine() {
     for (String line :
         List.of(
@@ -117,7 +117,7 @@ final class VerifyTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void aFirewallRuleIsNamedAndTheDenialIsNotCounted() throws Exception {
     try (var _ = rig.drop(1, "bridge", "tcp dport 8002")) {
       assertThat(rig.weft(1, "verify host1 --timeout 5"))

@@ -64,6 +64,7 @@ final class EventDeliveryTest {
 
   @ParameterizedTest
   @MethodSource("mutants")
+  @Tag("slow")
   void findsPlantedBug(Mutant mutant) throws ReflectiveOperationException {
     var runs =
         new MutantLoader(mutant)
