@@ -460,8 +460,9 @@
           <trimStackTrace>false</trimStackTrace>
           <environmentVariables>
             <!-- Agents that tests start end before the optimising compiler would pay. Without it, the
-                 agent's raised thresholds would only keep code in the interpreter. -->
-            <WEFT_JAVA_FLAGS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1</WEFT_JAVA_FLAGS>
+                 agent's raised thresholds would only keep code in the interpreter. Inlining more than
+                 accessors does not pay either. -->
+            <WEFT_JAVA_FLAGS>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1 -XX:C1MaxInlineSize=8 -XX:+UnlockDiagnosticVMOptions -XX:C1InlineStackLimit=2</WEFT_JAVA_FLAGS>
           </environmentVariables>
         </configuration>
       </plugin>

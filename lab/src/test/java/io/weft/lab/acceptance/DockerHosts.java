@@ -220,22 +220,24 @@ final class DockerHosts implements AutoCloseable {
   }
 
   private void writeLauncher() throws IOException {
-    String command =
-        WeftProcess.PROGRAM.shortPrefix().stream()
-            .map(word -> "'" + word.replace("'", "'\\''") + "'")
-            .collect(joining(" "));
-    // As in the real launcher, commands that only call the API load the small AOT cache.
     String script =
         """
         #!/bin/sh
         for word; do
-          case $word in agent|up|down|restart|init|join|doctor|registry) exec %s "$@" ;; esac
+          case $word in %s) exec %s "$@" ;; esac
         done
         exec %s "$@"
         """
-            .formatted(command, command.replace("/agent.aot", "/cli.aot"));
+            .formatted(
+                String.join("|", WeftProcess.AGENT_COMMANDS),
+                quoted(WeftProcess.PROGRAM.shortPrefix()),
+                quoted(WeftProcess.CLIENT));
     Path file = Files.writeString(logs.resolve("weft"), script);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  private static String quoted(List<String> words) {
+    return words.stream().map(word -> "'" + word.replace("'", "'\\''") + "'").collect(joining(" "));
   }
 
   private String require(List<String> arguments) {

@@ -58,7 +58,8 @@ final class DockerIdentityTest {
     page = new ManualPage("guides/identity.md");
     page.define("--lifetime 1m", "--lifetime " + LIFETIME.toSeconds() + "s");
     page.define(
-        "weft up", "WEFT_JAVA_FLAGS=-Xlog:class+load:file=/run/classes-%p.log:none weft up");
+        "weft up",
+        "WEFT_JAVA_FLAGS=\"${WEFT_JAVA_FLAGS:-} -Xlog:class+load:file=/run/classes-%p.log:none\" weft up");
     for (String image : List.of("postgres:15", "haproxy:2.6", "traefik:v3.7")) {
       page.define(
           "image: " + image,

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class WeftProcess {
   /** The program of this very class path. */
   static final AgentProgram PROGRAM = PackedProgram.get();
+
+  /** The commands for which the launcher loads the agent's AOT cache. */
+  static final List<String> AGENT_COMMANDS =
+      List.of(
+          "agent", "up", "down", "restart", "init", "join", "lab", "demo", "doctor", "registry");
+
+  /**
+   * Starts any other command as the launcher does: with the small cache, and no search of the jars.
+   */
+  static final List<String> CLIENT = client();
 
   private static final int TIMEOUT_SECONDS = 60;
   private static final int STILL_RUNNING = -1;
@@ -33,6 +44,17 @@ final class WeftProcess {
   }
 
   private WeftProcess() {}
+
+  private static List<String> client() {
+    List<String> command = new ArrayList<>(PROGRAM.shortPrefix());
+    command.replaceAll(word -> word.replace("/agent.aot", "/cli.aot"));
+    command.addAll(
+        1,
+        List.of(
+            "-XX:-UsePerfData",
+            "-Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"));
+    return List.copyOf(command);
+  }
 
   /** Runs a command to its end in a namespace; a folder of a lab's makes it that lab's to kill. */
   static Outcome run(@Nullable NetworkNamespace namespace, Path labFolder, List<String> args)
@@ -83,7 +105,7 @@ final class WeftProcess {
 
   static List<String> command(List<String> wrapper, List<String> args) {
     List<String> command = new ArrayList<>(wrapper);
-    command.addAll(PROGRAM.shortPrefix());
+    command.addAll(Collections.disjoint(args, AGENT_COMMANDS) ? CLIENT : PROGRAM.shortPrefix());
     command.addAll(args);
     return command;
   }
