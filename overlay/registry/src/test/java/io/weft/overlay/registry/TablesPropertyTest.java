@@ -1,5 +1,6 @@
 package io.weft.overlay.registry;
 
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.linux.ip.IpAddress;
@@ -134,8 +135,8 @@ class TablesPropertyTest {
     for (int length : List.of(0, 13, 15, 16, 24, 32)) {
       for (IpPrefix block :
           List.of(IpPrefix.around(subnet.base(), length), IpPrefix.around(subnet.last(), length))) {
-        assertThat(table.subnets().overlapping(block))
-            .containsExactlyInAnyOrderElementsOf(
+        assertThat(table.subnets().overlapping(block).sorted(comparing(Network::name)).toList())
+            .isEqualTo(
                 there.values().stream().filter(n -> n.overlaps(block)).toList());
       }
     }
