@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("ci")
+@Tag("slow")
 final class DemoTest {
   private static final String OF_A_PARTITION =
       "event=(tunnel-down|member-failed|problem code=(isolated|hosts-unreachable|no-quorum|quorum-at-risk|voters-pending|tunnels-(down|lossy))) ";
@@ -69,7 +69,6 @@ final class DemoTest {
   }
 
   @Test
-  @Tag("slow")
   void onlyThePartitionRaisesAlarms(@TempDir Path dir) throws Exception {
     AcceptanceLab.requireNamespaces();
     Path out = dir.resolve("out");

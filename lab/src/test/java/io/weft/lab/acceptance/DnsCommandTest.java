@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Manages custom DNS records on a real cluster. */
-@Tag("ci")
+@Tag("slow")
 @Tag("netns")
 @ExtendWith(SharedLab.class)
 final class DnsCommandTest {

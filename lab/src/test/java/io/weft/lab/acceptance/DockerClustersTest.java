@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Programs that detect their own address form one cluster across two engines. */
-@Tag("ci")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DockerClustersTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

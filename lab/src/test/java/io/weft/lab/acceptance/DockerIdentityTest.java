@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs the identity guide on an admin and a worker, with real PostgreSQL, HAProxy and Traefik. */
-@Tag("ci")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DockerIdentityTest {
@@ -174,7 +174,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   @Order(Integer.MAX_VALUE - 3)
   void aNewCaBringsANewRootThatBothHostsServe() {
     String roots = "grep -c BEGIN " + FILES + "%s/svid_bundle.pem";
@@ -216,7 +215,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   @Order(Integer.MAX_VALUE)
   void aHostThatLeavesDeletesItsKeys() {
     String keys = "grep -rls 'PRIVATE KEY' " + FILES + " | wc -l";

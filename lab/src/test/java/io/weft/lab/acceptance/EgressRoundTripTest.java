@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * <p>The property {@code roundtrip.seed} is the first seed, and {@code roundtrip.minutes} is the
  * time for which further seeds follow.
  */
-@Tag("ci")
+@Tag("slow")
 final class EgressRoundTripTest {
   private static final int PATIENT_SECONDS = 60;
   private static final int DENIED_SECONDS = 1;

@@ -108,7 +108,7 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("ci")
+  @Tag("slow")
   void theLanReachesServicesAndNamesThroughEitherGatewayUnderPolicy() throws Exception {
     SharedHosts.createNetwork(one, "depot", "10.79.0.0/16", "fd79::/64");
     String lans = " depot 198.51.100.0/24 2001:db8:1::/64";

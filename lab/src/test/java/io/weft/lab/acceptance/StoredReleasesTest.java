@@ -115,7 +115,7 @@ final class StoredReleasesTest {
   }
 
   @ParameterizedTest
-  @MethodSource(RELEASES + "all")
+  @MethodSource(RELEASES + "firstAndLast")
   void aRecoveredVoterOpensAfterACrash(StoredRelease stored) throws Exception {
     createHosts(stored, 1);
     install(1, "recovered");
@@ -125,6 +125,13 @@ final class StoredReleasesTest {
     eventually(() -> hosts.host(1).sh("weft network create later --subnet 10.71.0.0/16"));
     assertAuditLogContinues(1, "recovered");
     assertNothingWasDamaged(List.of(1));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource(RELEASES + "inBetween")
+  void soDoesARecoveredVoterOfAnyOtherRelease(StoredRelease stored) throws Exception {
+    aRecoveredVoterOpensAfterACrash(stored);
   }
 
   private void createHosts(StoredRelease stored, int count) throws IOException {

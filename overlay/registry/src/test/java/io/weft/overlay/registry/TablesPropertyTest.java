@@ -136,8 +136,7 @@ class TablesPropertyTest {
       for (IpPrefix block :
           List.of(IpPrefix.around(subnet.base(), length), IpPrefix.around(subnet.last(), length))) {
         assertThat(table.subnets().overlapping(block).sorted(comparing(Network::name)).toList())
-            .isEqualTo(
-                there.values().stream().filter(n -> n.overlaps(block)).toList());
+            .isEqualTo(there.values().stream().filter(n -> n.overlaps(block)).toList());
       }
     }
     assertThat(table.overlapsRetired(subnet))

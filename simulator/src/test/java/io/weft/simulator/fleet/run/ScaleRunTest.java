@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("ci")
+@Tag("slow")
 class ScaleRunTest {
   @Test
   void aSparseMeshDetectsCrashesAndAPartitionAndReconverges() {
@@ -39,7 +39,6 @@ class ScaleRunTest {
   }
 
   @Test
-  @Tag("slow")
   void neitherDoHostsThatAlsoDiscoverRelays() {
     openAllTunnels(64, 7);
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change must cost each host about the same in a small cluster as in a large one. */
-@Tag("ci")
+@Tag("slow")
 class WorkPerChangeTest {
   private static final int SMALL = Integer.getInteger("weft.work.hosts", 50);
   private static final int LARGE = 4 * SMALL;
