@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class ScaleRunTest {
@@ -32,19 +34,13 @@ class ScaleRunTest {
     }
   }
 
-  /** Up to 40 hosts, a route search considers every relay. */
-  @Test
-  void hostsThatOpenAllTunnelsAtOnceDoNotFailEachOther() {
-    openAllTunnels(40, 1);
-  }
-
-  @Test
-  void neitherDoHostsThatAlsoDiscoverRelays() {
-    openAllTunnels(64, 7);
-  }
-
-  /** After the crash, the checks open every tunnel of the network at once. */
-  private static void openAllTunnels(int hosts, long seed) {
+  /**
+   * After the crash, the checks open every tunnel of the network at once. Up to 40 hosts, a route
+   * search considers every relay; above that, relay discovery runs too.
+   */
+  @ParameterizedTest
+  @CsvSource({"40, 1", "64, 7"})
+  void hostsThatOpenAllTunnelsAtOnceDoNotFailEachOther(int hosts, long seed) {
     ScaleRun run = new ScaleRun(hosts, hosts, seed, _ -> {});
     run.run(Phase.FORM);
     run.run(Phase.IDLE);
