@@ -275,6 +275,28 @@ abstract class HostNetworkingContract {
   }
 
   @Test
+  void discoveryRoutesSurviveAdvertisementsAndARestart() {
+    attach(1);
+    new EndpointMtus(host).apply(desired(), ReconcileDepth.DRIFT);
+    List<Route> discovery = inside.routes();
+    assertThat(discovery)
+        .extracting(Route::destination)
+        .containsExactlyInAnyOrderElementsOf(EndpointInterface.DISCOVERY_ROUTES);
+    routing = new DesiredRouting(null, Map.of(LAN, ROUTER), GATEWAY.subnets());
+    apply(ReconcileDepth.CHANGES);
+    assertThat(inside.routes()).containsAll(discovery).hasSize(discovery.size() + 1);
+    routing = PLAIN;
+    apply(ReconcileDepth.CHANGES);
+    assertThat(inside.routes()).containsExactlyInAnyOrderElementsOf(discovery);
+    restart();
+    for (Settled reported : List.of(Settled.only(List.of()), Settled.ALL)) {
+      settled = reported;
+      apply(ReconcileDepth.RESYNC);
+      assertThat(inside.routes()).containsExactlyInAnyOrderElementsOf(discovery);
+    }
+  }
+
+  @Test
   void aChangedUdpPortLeavesNoRuleBehind() {
     String id = attach(1);
     routing = ROUTED;

@@ -142,8 +142,10 @@ final class NamespaceRoutes {
     wanted.apply(inside, owned, inside.rules().stream().filter(this::owns).toList());
   }
 
+  /** Default and discovery routes carry Weft's protocol too, but have other owners. */
   private static boolean isAdvertised(Route route) {
     return route.destination().length() > 0
+        && !EndpointInterface.DISCOVERY_ROUTES.contains(route.destination())
         && (route.via() != null
             || (route.table() == Route.MAIN_TABLE && route.protocol() == Route.PROTOCOL));
   }
