@@ -75,6 +75,11 @@ final class CliConventionsTest {
       assertThat(weft(0, "help compose")).isEqualTo(weft(0, "help guides/compose"));
       assertThat(weft(0, "help dns")).startsWith("Usage:").contains("weft help guides/dns");
       assertThat(weft(2, "help compsoe")).hasLineCount(1).contains("did you mean 'compose'?");
+      assertThat(weft(0, "help egress")).containsPattern("weft help guides/policy +Egress");
+      assertThat(weft(0, "help operations/firewall"))
+          .containsPattern("weft help operations/underlay +Open the firewall's ports");
+      assertThat(weft(2, "help (.*")).contains("no page or command");
+      assertThat(weft(1, "help guides/")).contains("no page or command");
       assertThat(weft(1, "help guides/backup")).contains("did you mean 'backup'?");
     } finally {
       System.getProperties().compute("weft.home", (_, _) -> before);

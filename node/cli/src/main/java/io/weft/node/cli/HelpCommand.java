@@ -70,9 +70,26 @@ final class HelpCommand implements Callable<Integer> {
     } else if (!pages.isEmpty()) {
       root.getOut().append(manual.read(pages.removeFirst()));
     } else {
-      List<String> known = new ArrayList<>(root.getSubcommands().keySet());
-      manual.pages().forEach(page -> known.add(Manual.bareName(page)));
-      String hint = Suggestions.didYouMean(Manual.bareName(name), known);
+      listSections(root, manual, word);
+    }
+    if (!pages.isEmpty()) {
+      root.getOut().append("\nSee also:\n");
+      pages.forEach(page -> root.getOut().append("  weft help " + page + "\n"));
+    }
+    root.getOut().flush();
+  }
+
+  /** Lists the sections on a topic that has no page, unless the word looks like a typo. */
+  private static void listSections(CommandLine root, Manual manual, String word)
+      throws IOException {
+    String name = Manual.pageName(word);
+    String topic = Manual.bareName(name);
+    List<String> known = new ArrayList<>(root.getSubcommands().keySet());
+    manual.pages().forEach(page -> known.add(Manual.bareName(page)));
+    String hint = Suggestions.didYouMean(topic, known);
+    List<Manual.Section> sections =
+        hint.isEmpty() && !topic.isBlank() ? manual.sectionsOn(topic) : List.of();
+    if (sections.isEmpty()) {
       throw new ApiException(
           name.equals(word) && !word.contains("/") ? ErrorKind.USAGE : ErrorKind.NOT_FOUND_OR_FALSE,
           "no page or command '%s'%s (%s)"
@@ -83,10 +100,9 @@ final class HelpCommand implements Callable<Integer> {
                       ? "this installation has no manual"
                       : "see 'weft help manual' and 'weft help --all'"));
     }
-    if (!pages.isEmpty()) {
-      root.getOut().append("\nSee also:\n");
-      pages.forEach(page -> root.getOut().append("  weft help " + page + "\n"));
-    }
-    root.getOut().flush();
+    root.getOut().println("The manual has these sections on it:");
+    sections.forEach(
+        section ->
+            root.getOut().printf("  weft help %-24s %s%n", section.page(), section.heading()));
   }
 }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
 record Manual(Path root, List<String> pages) {
   private static final List<String> DIRECTORIES =
       List.of("", "guides/", "operations/", "reference/");
+
+  record Section(String page, String heading) {}
 
   static Manual installed() throws IOException {
     Path home = Path.of(System.getProperty("weft.home", "."));
@@ -49,6 +53,19 @@ record Manual(Path root, List<String> pages) {
   /** The pages of this name, with or without their directory. */
   List<String> named(String name) {
     return pages.stream().filter(page -> page.equals(name) || bareName(page).equals(name)).toList();
+  }
+
+  /** The sections whose headings have this word, in the order of the pages. */
+  List<Section> sectionsOn(String word) throws IOException {
+    Pattern heading = Pattern.compile("(?im)^##+ (.*\\b" + Pattern.quote(word) + "\\b.*)$");
+    List<Section> sections = new ArrayList<>();
+    for (String page : pages) {
+      heading
+          .matcher(read(page))
+          .results()
+          .forEach(h -> sections.add(new Section(page, h.group(1))));
+    }
+    return sections;
   }
 
   String read(String page) throws IOException {
