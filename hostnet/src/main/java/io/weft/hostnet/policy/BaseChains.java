@@ -10,6 +10,7 @@ import static io.weft.linux.nftables.TableChange.PREROUTING;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
+import io.weft.linux.nftables.PartCache;
 import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetElement;
@@ -67,8 +68,8 @@ final class BaseChains {
   private final boolean marksReplies;
   private final DirectionRules egress;
 
-  private BaseChains(Table table, Layout layout, boolean owned) {
-    rules = new Ruleset(table);
+  private BaseChains(Ruleset rules, Layout layout, boolean owned) {
+    this.rules = rules;
     this.layout = layout;
     this.owned = owned;
     marksReplies = layout.kernel().conntrack() == KernelSupport.Conntrack.BR_NETFILTER;
@@ -79,8 +80,9 @@ final class BaseChains {
    * The ruleset of one of the {@link PolicyTables}; empty if the table is not needed. {@code
    * gatewaysMarked} is false until the bridge table marks the packets of Docker's known ports.
    */
-  static Ruleset render(Table table, Layout layout, boolean owned, boolean gatewaysMarked) {
-    BaseChains chains = new BaseChains(table, layout, owned);
+  static Ruleset render(
+      Table table, PartCache parts, Layout layout, boolean owned, boolean gatewaysMarked) {
+    BaseChains chains = new BaseChains(new Ruleset(table, parts), layout, owned);
     if (table.isBridge() && layout.needsTables()) {
       chains.bridge();
     } else if (!table.isBridge()) {

@@ -180,10 +180,9 @@ final class HostRules {
   }
 
   /** Adds the rules that lead the host's connections, or those to it, to a chain of ports. */
-  static void allow(
-      Ruleset rules, Layout layout, String chain, DirectionRules side, int vni, String ports) {
-    PolicyDirection direction = side.direction;
-    RouterRules.withOwnAddress(rules, chain, direction, layout.subnetsOf(vni))
+  static void allow(Ruleset rules, String chain, AllowRules side, String ports) {
+    PolicyDirection direction = side.direction();
+    RouterRules.withOwnAddress(rules, chain, direction, side.subnets())
         .forEach(rule -> rule.get().jump(ports));
     for (boolean ipv6 : Protocols.FAMILIES) {
       Supplier<RuleWriter> own =

@@ -1,7 +1,6 @@
 package io.weft.hostnet.policy;
 
 import io.weft.linux.ip.IpPrefix;
-import io.weft.linux.nftables.Field;
 import io.weft.vxlan.desired.ConntrackZones;
 import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.IpBlock;
@@ -9,7 +8,7 @@ import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.function.BiConsumer;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -136,13 +135,6 @@ record Layout(
     return zones;
   }
 
-  List<IpPrefix> subnetsOf(int vni) {
-    return networks.stream()
-        .filter(n -> n.vni() == vni)
-        .flatMap(n -> n.subnets().stream())
-        .toList();
-  }
-
   List<IpPrefix> gatewayOf(int vni) {
     return networks.stream()
         .filter(n -> n.vni() == vni)
@@ -150,13 +142,8 @@ record Layout(
         .toList();
   }
 
-  /**
-   * Passes each set of allowed addresses that goes with a set, and the address masked to fit it.
-   */
-  void forPrefixes(String set, boolean ipv6, Field address, BiConsumer<String, Field> action) {
-    String start = SetNames.prefixes(set, ipv6);
-    for (String name : filledSets.subSet(start, start + Character.MAX_VALUE)) {
-      action.accept(name, address.prefix(Integer.parseInt(name.substring(start.length()))));
-    }
+  PrefixSets prefixSets() {
+    String start = SetNames.PREFIXES;
+    return new PrefixSets(new TreeSet<>(filledSets.subSet(start, start + Character.MAX_VALUE)));
   }
 }

@@ -2,6 +2,7 @@ package io.weft.hostnet.policy;
 
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Nftables;
+import io.weft.linux.nftables.PartCache;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.Table;
@@ -42,6 +43,7 @@ final class PolicyTables {
   private final TableHolder holder;
   private final List<Copy> plain;
   private final List<Copy> owned;
+  private final PartCache parts = new PartCache();
   private @Nullable Layout layout;
   private boolean adopted;
 
@@ -100,9 +102,14 @@ final class PolicyTables {
 
   private void render(Layout desired, boolean gatewaysMarked) {
     plain.forEach(
-        copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, false, gatewaysMarked));
+        copy ->
+            copy.rules =
+                BaseChains.render(copy.rules.table(), parts, desired, false, gatewaysMarked));
     owned.forEach(
-        copy -> copy.rules = BaseChains.render(copy.rules.table(), desired, true, gatewaysMarked));
+        copy ->
+            copy.rules =
+                BaseChains.render(copy.rules.table(), parts, desired, true, gatewaysMarked));
+    parts.evictUnused();
   }
 
   /** Writes changed elements under the current rules, and returns whether it repaired a table. */

@@ -2,6 +2,7 @@ package io.weft.hostnet.policy;
 
 import io.weft.linux.nftables.Nftables;
 import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.SharedSets;
 import io.weft.linux.nftables.Table;
 import io.weft.vxlan.desired.DesiredPolicy;
 import io.weft.vxlan.desired.DeviceNames;
@@ -13,9 +14,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +41,8 @@ final class PreviousRun {
             SetNames.isClusterWide(set)
                 || set.matches("revision|migrating|own[.]v[46]|(ports|isolated|docker|grant)-.*");
     Set<SetElement> owned = nftables.elements(Table.bridge(PolicyTables.OWNED), sets);
-    return owned.isEmpty() ? nftables.elements(Table.bridge(PolicyTables.PLAIN), sets) : owned;
+    return (owned.isEmpty() ? nftables.elements(Table.bridge(PolicyTables.PLAIN), sets) : owned)
+        .stream().map(SharedSets::original).collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   PreviousRun(Collection<SetElement> found) {

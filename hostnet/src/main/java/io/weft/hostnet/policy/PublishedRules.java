@@ -8,10 +8,8 @@ import io.weft.hostnet.flow.FlowLog;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.nftables.Field;
 import io.weft.linux.nftables.NamedSet;
-import io.weft.linux.nftables.RuleWriter;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.vxlan.desired.DeviceNames;
-import io.weft.vxlan.desired.FilterPolicy;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.List;
@@ -98,15 +96,16 @@ final class PublishedRules {
           .in(byDestination.apply(PublishedSets.FILTERED))
           .jump(chain);
       exemptOthers(chain, ipv6, byDestination.apply(PublishedSets.BORROWED));
-      for (Layout.Network network : layout.networks()) {
-        for (FilterPolicy policy : ingress.policies(network)) {
-          NamedSet selected = byDestination.apply(PublishedSets.selected(network.vni(), policy));
-          if (layout.hasElements(selected.name())) {
-            String allowed = "published-" + SetNames.digest(chain + " " + policy.name());
-            ingress.allowing(allowed, network.vni(), policy.rules(), List.of(ipv6));
-            rules.rule(chain).family(ipv6).in(selected).jump(allowed);
-            countDenial(rules.rule(DENY).family(ipv6).in(selected), policy);
-          }
+      for (Selection selection : ingress.selections()) {
+        NamedSet selected = byDestination.apply(PublishedSets.PREFIX + selection.selected());
+        if (layout.hasElements(selected.name())) {
+          String allowed = selection.chain(chain);
+          ingress
+              .allowRules(selection.network())
+              .include(rules, allowed, selection.rules(), List.of(ipv6));
+          rules.rule(chain).family(ipv6).in(selected).jump(allowed);
+          String counting = ingress.counting(selection);
+          rules.rule(DENY).family(ipv6).in(selected).jump(counting);
         }
       }
       rules.rule(chain).jump(DENY);
@@ -135,10 +134,6 @@ final class PublishedRules {
         }
       }
     }
-  }
-
-  private void countDenial(RuleWriter rule, FilterPolicy policy) {
-    rule.count(rules.counter(SetNames.denials(policy.name()))).end();
   }
 
   private void logAndDrop() {

@@ -56,7 +56,7 @@ final class PublishedSets {
   private List<Object> inputs = List.of();
   private List<SetElement> elements = List.of();
 
-  static String selected(int vni, FilterPolicy policy) {
+  private static String selected(int vni, FilterPolicy policy) {
     return PREFIX + SetNames.selected(vni, policy.group());
   }
 

@@ -16,6 +16,7 @@ import java.util.List;
 final class RemoteRules {
   private final Ruleset rules;
   private final DirectionRules shared;
+  private final AllowRules allowRules;
   private final Layout.Network network;
   private final int vni;
   private final boolean ingress;
@@ -29,6 +30,7 @@ final class RemoteRules {
     this.rules = rules;
     this.shared = shared;
     this.network = network;
+    allowRules = shared.allowRules(network);
     vni = network.vni();
     ingress = direction == PolicyDirection.INGRESS;
     entry = "remote-" + direction + "-" + vni;
@@ -45,12 +47,12 @@ final class RemoteRules {
       RemoteMember.declare(rules, vni);
       String unconfirmed = SetNames.peers(vni, FilterNetwork.UNCONFIRMED);
       String identify = identify();
-      shared.matchAddress(
+      allowRules.matchAddress(
+          rules,
           entry,
-          vni,
           unconfirmed,
           Protocols.FAMILIES,
-          shared::peer,
+          allowRules::peer,
           NamedSet::of,
           match -> match.jump(identify));
     }
@@ -93,9 +95,9 @@ final class RemoteRules {
     for (FilterPolicy check : checks) {
       if (!check.rules().isEmpty()) {
         String covered = SetNames.remotes(vni, check.group());
-        String allow = shared.allowing(covered, vni, check.rules());
-        rules.rule(byMac).in(NamedSet.of(covered, mac)).jump(allow);
-        jumpByAddress(byAddress, covered, allow);
+        allowRules.include(rules, covered, check.rules(), Protocols.FAMILIES);
+        rules.rule(byMac).in(NamedSet.of(covered, mac)).jump(covered);
+        jumpByAddress(byAddress, covered, covered);
       }
     }
     rules.rule(byMac).jump(shared.drop);
@@ -111,9 +113,9 @@ final class RemoteRules {
     rules.rule(chain).protocol(Protocols.IGMP).leave();
     Protocols.ICMPV6_CHATTER.forEach(type -> Protocols.icmpv6(rules.rule(chain), type).leave());
     // A named port has no number without a receiver.
-    shared.allowing(
+    allowRules.append(
+        rules,
         chain,
-        vni,
         checks.stream()
             .flatMap(check -> check.rules().stream())
             .map(
@@ -121,15 +123,16 @@ final class RemoteRules {
                     r.namedPorts().isEmpty()
                         ? r
                         : new FilterPolicy.Rule(r.groups(), r.blocks(), List.of(), List.of()))
-            .toList());
+            .toList(),
+        Protocols.FAMILIES);
     rules.rule(chain).jump(shared.drop);
     return chain;
   }
 
   private void jumpByAddress(String chain, String set, String target) {
-    shared.matchAddress(
+    allowRules.matchAddress(
+        rules,
         chain,
-        vni,
         set,
         Protocols.FAMILIES,
         this::address,

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -261,26 +262,21 @@ final class RoutedEgress {
         layout,
         egress,
         sets,
-        (network, policy, selected) -> egress.apply(network, policy, selected, chain, deny));
+        (selection, selected) -> egress.apply(selection, selected, chain, deny));
     rules.rule(chain).jump(deny);
     rules.rule(deny).jump(egress.drop);
   }
 
-  /** Receives a policy, and the set of what it selects. */
-  @FunctionalInterface
-  interface Selecting {
-    void accept(Layout.Network network, FilterPolicy policy, NamedSet selected);
-  }
-
-  /** Passes the policies that have elements in {@code sets}. */
+  /** Passes each selection that has elements in {@code sets}, and the set of what it selects. */
   static void forSelecting(
-      Layout layout, DirectionRules direction, Function<String, NamedSet> sets, Selecting action) {
-    for (Layout.Network network : layout.networks()) {
-      for (FilterPolicy policy : direction.policies(network)) {
-        NamedSet selected = sets.apply(selected(network.vni(), policy));
-        if (layout.hasElements(selected.name())) {
-          action.accept(network, policy, selected);
-        }
+      Layout layout,
+      DirectionRules direction,
+      Function<String, NamedSet> sets,
+      BiConsumer<Selection, NamedSet> action) {
+    for (Selection selection : direction.selections()) {
+      NamedSet selected = sets.apply(PREFIX + selection.selected());
+      if (layout.hasElements(selected.name())) {
+        action.accept(selection, selected);
       }
     }
   }

@@ -57,7 +57,7 @@ final class SideRules {
             layout,
             shared,
             sets,
-            (network, policy, selected) -> shared.admit(network, policy, selected, unsure));
+            (selection, selected) -> shared.admit(selection, selected, unsure));
         rules.rule(unsure).setMark(UNLESS_REPLY, UNLESS_REPLY).accept();
       }
       RoutedEgress.decide(rules, layout, shared, chain, sets);

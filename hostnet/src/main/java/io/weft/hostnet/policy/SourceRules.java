@@ -23,10 +23,12 @@ final class SourceRules {
 
   private final Ruleset rules;
   private final Layout layout;
+  private final PrefixSets prefixSets;
 
   SourceRules(Ruleset rules, Layout layout) {
     this.rules = rules;
     this.layout = layout;
+    prefixSets = layout.prefixSets();
   }
 
   void write() {
@@ -98,7 +100,7 @@ final class SourceRules {
     String assigned = SetNames.addresses(network.vni());
     rule.get().in(own(ipv6, address)).leave();
     drop(rule.get().in(NamedSet.of(SetNames.family(assigned, ipv6), address)));
-    layout.forPrefixes(
+    prefixSets.forEach(
         SetNames.OWN,
         ipv6,
         address,
@@ -109,7 +111,7 @@ final class SourceRules {
     if (network.restricted()) {
       drop(rules.rule(chain));
     } else {
-      layout.forPrefixes(
+      prefixSets.forEach(
           assigned, ipv6, address, (set, masked) -> drop(rule.get().in(NamedSet.of(set, masked))));
     }
     return chain;

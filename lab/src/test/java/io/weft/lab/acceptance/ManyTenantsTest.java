@@ -49,7 +49,7 @@ final class ManyTenantsTest {
       until("the stranger is denied", () -> !lab.pings(stranger, server));
       lab.untilAllPing(List.of(server, client));
       assertThat(lab.sh(2, "nft list table bridge weft-policy").lines())
-          .filteredOn(line -> line.contains("chain policy-"))
+          .filteredOn(line -> line.contains("counter denied-"))
           .hasSize(4);
 
       Outcome refused =

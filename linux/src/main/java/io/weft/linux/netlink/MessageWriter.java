@@ -147,6 +147,11 @@ public final class MessageWriter {
     return Arrays.copyOf(buffer.array(), buffer.position());
   }
 
+  /** All that follows the header, for use in other messages. */
+  public byte[] payload() {
+    return Arrays.copyOfRange(buffer.array(), HEADER_BYTES, buffer.position());
+  }
+
   private ByteBuffer ensureCapacity(int octets) {
     if (buffer.remaining() < octets) {
       int needed = buffer.position() + octets;

@@ -70,7 +70,11 @@ final class Expressions {
 
   void load(int register, Field field) {
     List<Integer> arguments = field.arguments();
-    if (field.hasDirection()) {
+    if (field.expression().equals(Field.CONSTANT)) {
+      ByteBuffer value = ByteBuffer.allocate(field.bytes());
+      arguments.forEach(octet -> value.put(octet.byteValue()));
+      immediate(register, value.array());
+    } else if (field.hasDirection()) {
       add(
           field.expression(),
           () ->
@@ -136,8 +140,9 @@ final class Expressions {
   }
 
   void lookup(NamedSet set, boolean inverted) {
-    load(set.key());
-    lookupLoaded(set, inverted);
+    NamedSet stored = SharedSets.stored(set);
+    load(stored.key());
+    lookupLoaded(stored, inverted);
   }
 
   void lookupLoaded(NamedSet set, boolean inverted) {

@@ -1,6 +1,7 @@
 package io.weft.linux.nftables;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A value that a rule loads from a packet or its metadata.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param bits how many leading bits count; the rest read as zero
  */
 public record Field(String expression, List<Integer> arguments, int bytes, int type, int bits) {
+  static final String CONSTANT = "immediate";
   static final int TYPE_IFNAME = 41;
   private static final int TYPE_INTEGER = 4;
   private static final int TYPE_IPV4 = 7;
@@ -72,6 +74,12 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
    */
   public static Field sequence(int first, int count) {
     return word("numgen", count, 0, first);
+  }
+
+  /** Sixteen bytes that are part of the rule. nft(8) prints them as an IPv6 address in a set. */
+  static Field constant(byte[] value) {
+    List<Integer> octets = IntStream.range(0, value.length).mapToObj(i -> (int) value[i]).toList();
+    return new Field(CONSTANT, octets, value.length, TYPE_IPV6, value.length * Byte.SIZE);
   }
 
   /** The IP source address. The rule must check the family first. */

@@ -5,7 +5,6 @@ import static io.weft.linux.nftables.TableChange.NESTED;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.netlink.MessageWriter;
-import io.weft.linux.netlink.Netlink;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -103,10 +102,7 @@ public final class RuleWriter {
   RuleWriter(RuleSink sink, String chain) {
     this.sink = sink;
     this.chain = chain;
-    rule =
-        sink.table()
-            .message(TableChange.NEWRULE, Netlink.CREATE | Netlink.APPEND)
-            .attributeString(2, chain);
+    rule = new MessageWriter(0, 0); // TableChange adds the header, the table and the chain
     expressions = new Expressions(rule);
     start = rule.begin(4 | NESTED);
   }
@@ -559,7 +555,7 @@ public final class RuleWriter {
     } else {
       rule.u8(0).u8(comment.length() + 1).bytes(ascii(comment)).u8(0);
     }
-    sink.append(chain, new Ruleset.Rule(rule.end(userData), sets, comment));
+    sink.append(chain, new Ruleset.Rule(rule.end(userData).payload(), sets, comment));
   }
 
   /** Passes the packet to an NFQUEUE, or accepts it if the queue has no reader. */

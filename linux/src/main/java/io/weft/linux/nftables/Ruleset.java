@@ -1,6 +1,5 @@
 package io.weft.linux.nftables;
 
-import io.weft.linux.netlink.MessageWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The chains, sets and counters that a table should have. */
@@ -20,20 +21,16 @@ public final class Ruleset extends RuleSink {
   /** A constant set that is deleted with its rule. */
   record AnonymousSet(int id, int keyType, List<SetElement> keys) {}
 
-  /** An encoded rule. */
+  /** A rule's encoded attributes, which fit any chain of any table of its family. */
   public static final class Rule {
-    final MessageWriter message;
+    final byte[] encoded;
     final List<AnonymousSet> sets;
     private final String comment;
 
-    /** The rule's original bytes, kept for comparison because sending changes the header. */
-    private final byte[] encoded;
-
-    Rule(MessageWriter message, List<AnonymousSet> sets, String comment) {
-      this.message = message;
+    Rule(byte[] encoded, List<AnonymousSet> sets, String comment) {
+      this.encoded = encoded;
       this.sets = List.copyOf(sets);
       this.comment = comment;
-      encoded = message.finish(0);
     }
 
     /** Whether an expression, or anything else in the rule, has this name. */
@@ -69,9 +66,15 @@ public final class Ruleset extends RuleSink {
   final Set<String> counters = new LinkedHashSet<>();
   final Set<String> preserved = new LinkedHashSet<>();
   private final Table table;
+  private final PartCache parts;
 
   public Ruleset(Table table) {
+    this(table, new PartCache());
+  }
+
+  public Ruleset(Table table, PartCache parts) {
     this.table = table;
+    this.parts = parts;
   }
 
   /** Adds a regular chain, and returns whether it is new. */
@@ -112,6 +115,14 @@ public final class Ruleset extends RuleSink {
     sets.putAll(part.sets);
     counters.addAll(part.counters);
     preserved.addAll(part.preserved);
+  }
+
+  /**
+   * Adds a part that depends only on immutable {@code inputs}, and renders it unless it is cached.
+   * No other rule may be added to its chains.
+   */
+  public void include(Object inputs, Consumer<Ruleset> render) {
+    include(parts.get(table, inputs, render));
   }
 
   /**
@@ -167,6 +178,13 @@ public final class Ruleset extends RuleSink {
                 name,
                 new TableListing.Chain(
                     chain.hook(), chain.rules().stream().map(Rule::comment).toList())));
-    return new TableListing(true, listed, sets.keySet(), counters);
+    return new TableListing(true, listed, storedSets(), counters);
+  }
+
+  /** The names of the kernel's sets. */
+  Set<String> storedSets() {
+    return sets.values().stream()
+        .map(set -> SharedSets.stored(set).name())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 }

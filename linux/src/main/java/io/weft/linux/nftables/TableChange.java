@@ -41,7 +41,7 @@ public final class TableChange extends RuleSink implements TableEditor {
   private static final int NEWTABLE = 0;
   private static final int DELTABLE = 2;
   private static final int NEWCHAIN = 3;
-  static final int NEWRULE = 6;
+  private static final int NEWRULE = 6;
   private static final int DELRULE = 8;
   private static final int NEWSET = 9;
   private static final int NEWSETELEM = 12;
@@ -263,7 +263,7 @@ public final class TableChange extends RuleSink implements TableEditor {
   @Override
   public void append(String chain, Ruleset.Rule rule) {
     rule.sets.forEach(this::addAnonymous);
-    messages.add(rule.message);
+    add(NEWRULE, Netlink.CREATE | Netlink.APPEND).attributeString(2, chain).bytes(rule.encoded);
     rules.add(rule);
   }
 

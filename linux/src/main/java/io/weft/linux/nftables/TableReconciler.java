@@ -4,7 +4,9 @@ import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -159,23 +162,32 @@ public final class TableReconciler {
     if (found.isEmpty() || !found.get().equals(rules.listing())) {
       return found.isEmpty() && rules.chains.isEmpty();
     }
-    Set<String> managed = new HashSet<>();
-    Set<SetElement> expected = new HashSet<>();
-    for (NamedSet set : rules.sets.values()) {
-      if (set.timeoutMillis() == 0) {
-        managed.add(set.name());
-        expected.addAll(contents.of(set.name()));
-      }
+    List<NamedSet> managed =
+        rules.sets.values().stream().filter(set -> set.timeoutMillis() == 0).toList();
+    Set<String> names = new HashSet<>();
+    managed.forEach(set -> names.add(SharedSets.stored(set).name()));
+    return installed(managed, contents, pending).equals(nftables.elements(table, names::contains));
+  }
+
+  /** The elements that the kernel has for these sets, while changes are pending. */
+  private static Set<SetElement> installed(
+      List<NamedSet> sets, SetContents contents, Map<SetElement, Boolean> pending) {
+    Map<String, NamedSet> byName = new HashMap<>();
+    Set<SetElement> elements = new LinkedHashSet<>();
+    for (NamedSet set : sets) {
+      byName.put(set.name(), set);
+      contents.of(set.name()).forEach(element -> elements.add(SharedSets.stored(set, element)));
     }
     pending.forEach(
         (element, added) -> {
-          if (added) {
-            expected.remove(element);
-          } else if (managed.contains(element.set())) {
-            expected.add(element);
+          NamedSet set = byName.get(element.set());
+          if (set != null && added) {
+            elements.remove(SharedSets.stored(set, element));
+          } else if (set != null) {
+            elements.add(SharedSets.stored(set, element));
           }
         });
-    return expected.equals(nftables.elements(table, managed::contains));
+    return elements;
   }
 
   private void rewrite(Ruleset desired, SetContents contents) {
@@ -254,7 +266,7 @@ public final class TableReconciler {
       create(before, desired, contents, steps);
       changeElements(before, desired, changes, steps);
       replaceRules(before, desired, steps);
-      deleteUnused(before, desired, steps);
+      deleteUnused(before, desired, contents, changes, steps);
     }
     if (!steps.isEmpty()) {
       LOG.debug(
@@ -293,13 +305,16 @@ public final class TableReconciler {
           }
         });
     // After the chains, which a verdict map refers to.
-    for (NamedSet set : desired.sets.values()) {
-      if (!before.sets.containsKey(set.name())) {
-        steps.add(change -> change.declare(set));
-        keys(contents.of(set.name()))
-            .forEach(keys -> steps.add(change -> change.addElements(set.name(), keys)));
+    List<NamedSet> added = missingSets(desired, before);
+    Set<String> declared = added.isEmpty() ? new HashSet<>() : before.storedSets();
+    for (NamedSet set : added) {
+      NamedSet stored = SharedSets.stored(set);
+      if (declared.add(stored.name())) {
+        steps.add(change -> change.declare(stored));
       }
     }
+    inMessages(installed(added, contents, Map.of()))
+        .forEach(keys -> steps.add(change -> change.addElements(keys.getFirst().set(), keys)));
   }
 
   private static void changeElements(
@@ -307,25 +322,21 @@ public final class TableReconciler {
       Ruleset desired,
       Map<SetElement, Boolean> changes,
       List<Consumer<TableEditor>> steps) {
-    Map<String, List<SetElement>> added = new TreeMap<>();
-    Map<String, List<SetElement>> removed = new TreeMap<>();
+    List<SetElement> added = new ArrayList<>();
+    List<SetElement> removed = new ArrayList<>();
     changes.forEach(
         (element, present) -> {
           NamedSet set = before.sets.get(element.set());
           // A verdict map that goes is emptied first, since its elements keep their chains in use.
           if (set != null
               && (desired.sets.containsKey(set.name()) || (set.isVerdictMap() && !present))) {
-            (present ? added : removed)
-                .computeIfAbsent(element.set(), _ -> new ArrayList<>())
-                .add(element);
+            (present ? added : removed).add(SharedSets.stored(set, element));
           }
         });
-    removed.forEach(
-        (set, all) ->
-            keys(all).forEach(keys -> steps.add(change -> change.deleteElements(set, keys))));
-    added.forEach(
-        (set, all) ->
-            keys(all).forEach(keys -> steps.add(change -> change.addElements(set, keys))));
+    inMessages(removed)
+        .forEach(keys -> steps.add(change -> change.deleteElements(keys.getFirst().set(), keys)));
+    inMessages(added)
+        .forEach(keys -> steps.add(change -> change.addElements(keys.getFirst().set(), keys)));
   }
 
   /** Fills new chains before any packet can reach them, in case the transaction is split. */
@@ -349,12 +360,24 @@ public final class TableReconciler {
   }
 
   private static void deleteUnused(
-      Ruleset before, Ruleset desired, List<Consumer<TableEditor>> steps) {
+      Ruleset before,
+      Ruleset desired,
+      SetContents contents,
+      Map<SetElement, Boolean> changes,
+      List<Consumer<TableEditor>> steps) {
     List<String> chains = missing(before.chains.keySet(), desired.chains.keySet());
     chains.forEach(name -> steps.add(change -> change.flush(name)));
     chains.forEach(name -> steps.add(change -> change.deleteChain(name)));
-    missing(before.sets.keySet(), desired.sets.keySet())
-        .forEach(name -> steps.add(change -> change.deleteSet(name)));
+    List<NamedSet> gone = missingSets(before, desired);
+    if (!gone.isEmpty()) {
+      Set<String> kept = desired.storedSets();
+      missing(before.storedSets(), kept)
+          .forEach(name -> steps.add(change -> change.deleteSet(name)));
+      List<NamedSet> shared =
+          gone.stream().filter(set -> kept.contains(SharedSets.stored(set).name())).toList();
+      inMessages(installed(shared, contents, changes))
+          .forEach(keys -> steps.add(change -> change.deleteElements(keys.getFirst().set(), keys)));
+    }
     missing(before.counters, desired.counters)
         .forEach(name -> steps.add(change -> change.deleteCounter(name)));
   }
@@ -363,7 +386,17 @@ public final class TableReconciler {
     return names.stream().filter(name -> !from.contains(name)).toList();
   }
 
-  private static Stream<List<SetElement>> keys(Collection<SetElement> elements) {
-    return elements.stream().gather(Gatherers.windowFixed(TableChange.MAX_ELEMENTS_A_MESSAGE));
+  private static List<NamedSet> missingSets(Ruleset rules, Ruleset from) {
+    return rules.sets.values().stream().filter(set -> !from.sets.containsKey(set.name())).toList();
+  }
+
+  /** Splits elements into lists that have one set, and fit in a message. */
+  private static Stream<List<SetElement>> inMessages(Collection<SetElement> elements) {
+    return elements.stream()
+        .collect(Collectors.groupingBy(SetElement::set, TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .flatMap(
+            set -> set.stream().gather(Gatherers.windowFixed(TableChange.MAX_ELEMENTS_A_MESSAGE)));
   }
 }

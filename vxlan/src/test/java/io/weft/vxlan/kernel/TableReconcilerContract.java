@@ -7,6 +7,7 @@ import io.weft.linux.nftables.NamedSet;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.SetContents;
 import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.SharedSets;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableEditor;
@@ -95,6 +96,63 @@ abstract class TableReconcilerContract {
     List.copyOf(contents.of("ports")).forEach(contents::remove);
     reconciler.apply(rules, contents, contents.takeChanges());
     assertThat(kernel.nftables().list(TABLE)).contains(rules.listing());
+  }
+
+  @Test
+  void aSharedSetHasOnlyTheElementsOfTheSetsInUse() {
+    SetElement first = member('a', 1);
+    SetElement second = member('b', 1);
+    SetElement late = member('b', 2);
+    contents.add(first);
+    contents.add(second);
+    assertShared("a", first);
+    assertShared("ab", first, second);
+
+    // One transaction drops the set, and has changes to it pending.
+    contents.remove(second);
+    contents.add(late);
+    assertShared("a", first);
+    assertShared("ab", first, late);
+    kernel.resync();
+    assertShared("b", late);
+    restart();
+    assertShared("ab", first, late);
+    assertThat(apply()).isFalse();
+    assertInstalled();
+  }
+
+  @Test
+  void aResyncRepairsASharedSet() {
+    contents.add(member('a', 1));
+    assertShared("a", member('a', 1));
+    SetElement foreign = SharedSets.stored(member('b', 1));
+    kernel.nftables().commit(TABLE, false, t -> t.addElements(foreign.set(), List.of(foreign)));
+    kernel.resync();
+    assertThat(reconciler.apply(sharing("a"), contents, contents.takeChanges())).isTrue();
+    assertShared("a", member('a', 1));
+  }
+
+  private void assertShared(String digits, SetElement... expected) {
+    assertThat(reconciler.apply(sharing(digits), contents, contents.takeChanges())).isFalse();
+    assertThat(kernel.nftables().list(TABLE).orElseThrow().sets())
+        .containsExactlyInAnyOrder("peers", "ports", "group/shared.v4");
+    assertThat(kernel.nftables().elements(TABLE, "group/shared.v4"::equals))
+        .map(SharedSets::original)
+        .containsExactlyInAnyOrder(expected);
+  }
+
+  private static Ruleset sharing(String digits) {
+    Ruleset rules = rules();
+    for (char digit : digits.toCharArray()) {
+      NamedSet group = NamedSet.of(member(digit, 0).set(), Field.source(false));
+      rules.rule("web").family(false).in(group).accept();
+    }
+    return rules;
+  }
+
+  /** An element of the set whose digest repeats this digit. */
+  private static SetElement member(char digit, int number) {
+    return SetElement.of("group-" + String.valueOf(digit).repeat(32) + ".v4", peer(number).bytes());
   }
 
   void restart() {

@@ -444,6 +444,44 @@ class PolicyEnforcerTest {
   }
 
   @Test
+  void theKernelsSetsDoNotMultiplyWithSelectors() throws IOException {
+    String count = "nft list table bridge weft-policy | grep -c '^.set '";
+    rig.enforce(dbAndSelectors(10));
+    String few = host.sh(count);
+    rig.enforce(dbAndSelectors(100));
+    assertThat(host.sh(count)).isEqualTo(few);
+    assertEnforced();
+    assertThat(host.sh("nft --json list table bridge weft-policy")).contains("@selected-");
+  }
+
+  @Test
+  void aPolicyChangeLeavesOtherSelectorsRulesAlone() throws IOException {
+    String[] specs = dbAndSelectors(100);
+    rig.enforce(specs);
+    try (NetlinkSubscription changes =
+        host.namespace.call(
+            () -> new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES))) {
+      specs[0] = DB.replace("app: web", "app: none");
+      rig.enforce(specs);
+      // In each copy, NFT_MSG_NEWRULE for the router and for each IP version.
+      assertThat(changes.take()).filteredOn(message -> (message.type() & 0xff) == 6).hasSize(6);
+    }
+    assertDelivery(web, db, ++nextPort, false);
+  }
+
+  /** {@link #DB}, and policies with selectors of their own that match db but admit nobody. */
+  private static String[] dbAndSelectors(int count) {
+    String spec =
+        """
+        {podSelector: {matchLabels: {app: db}, matchExpressions: [{key: no%1$d, operator: DoesNotExist}]},
+         ingress: [{from: [{podSelector: {matchLabels: {app: absent%1$d}}}]}]}
+        """;
+    return IntStream.rangeClosed(0, count)
+        .mapToObj(i -> i == 0 ? DB : spec.formatted(i))
+        .toArray(String[]::new);
+  }
+
+  @Test
   void anAgentThatStartsKnowingLessNeitherOpensNorCloses_INV_NET_4() throws IOException {
     DesiredPolicy older = host.plan(rig.pods);
     rig.enforce(DB);

@@ -7,6 +7,7 @@ import io.weft.hostnet.policy.SetNames;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.MacAddress;
 import io.weft.linux.nftables.SetElement;
+import io.weft.linux.nftables.SharedSets;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableEditor;
 import io.weft.vxlan.desired.DesiredPolicy;
@@ -237,6 +238,8 @@ public final class FilterModel {
   }
 
   private boolean has(String set, byte[]... key) {
-    return kernel.nftables().contains(flushed ? OWNED : TABLE, SetElement.of(set, key));
+    return kernel
+        .nftables()
+        .contains(flushed ? OWNED : TABLE, SharedSets.stored(SetElement.of(set, key)));
   }
 }
