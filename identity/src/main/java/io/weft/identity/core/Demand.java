@@ -3,7 +3,6 @@ package io.weft.identity.core;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.PolicyLabels;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
@@ -11,10 +10,8 @@ import io.weft.overlay.registry.WorkloadIdentity;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -100,36 +97,15 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
                 selecting.stream().filter(name -> !entitled.contains(name)).toList()));
       }
     }
-    // A service matters to an identity only if it has a container's name, or selects by its labels.
-    Map<Object, List<Service>> byNameOrLabel = new HashMap<>();
-    for (Service service : services) {
-      byNameOrLabel.computeIfAbsent(service.name(), _ -> new ArrayList<>()).add(service);
-      if (service.isBalanced()) {
-        var label = service.balancing().selector().labels().firstEntry();
-        byNameOrLabel.computeIfAbsent(label, _ -> new ArrayList<>()).add(service);
-      }
-    }
+    NameIndex index = new NameIndex(services);
     SortedMap<String, Need> permitted = new TreeMap<>();
     namesByIdentity.forEach(
         (name, ofContainers) -> {
           WorkloadIdentity identity = Objects.requireNonNull(registry.identities().get(name));
           boolean used = identity.files() != null || !ofContainers.isEmpty();
-          List<String> names = ofContainers.stream().map(n -> n.toLowerCase(Locale.ROOT)).toList();
           DnsNames dns =
-              new DnsNames(
-                  identity,
-                  names.stream()
-                      .flatMap(n -> Stream.ofNullable(registry.identities().get(n)))
-                      .toList(),
-                  Stream.concat(names.stream(), identity.selector().labels().entrySet().stream())
-                      .filter(_ -> used)
-                      .flatMap(key -> byNameOrLabel.getOrDefault(key, List.of()).stream())
-                      .distinct()
-                      .sorted(Comparator.comparing(Service::name))
-                      .toList(),
-                  registry.grant(self).orElseThrow(),
-                  DnsNames.byPriority(ofContainers),
-                  registry.supports(Capability.LARGE_CERTIFICATES));
+              (used ? index : NameIndex.EMPTY)
+                  .names(registry, identity, self, DnsNames.byPriority(ofContainers));
           permitted.put(name, new Need(identity, used, dns));
         });
     return new Demand(permitted, claims);

@@ -23,11 +23,13 @@ import io.weft.security.identity.ClusterCa;
 import io.weft.security.identity.KeyPairs;
 import io.weft.security.identity.NodeId;
 import java.security.KeyPair;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -42,6 +44,12 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityController implements Controller {
   private static final int MAX_IN_FLIGHT = 4;
   private static final long TIMEOUT_MILLIS = 5_000;
+
+  /**
+   * While there is a backlog, new certificates wait a millisecond for this many identities before
+   * they are published. Publishing visits every identity, so doing it for each would be quadratic.
+   */
+  private static final int IDENTITIES_PER_MILLI = 4;
 
   /** Certificates follow the wall clock, which can jump. */
   private static final long MAX_SLEEP_MILLIS = 60_000;
@@ -67,6 +75,10 @@ public final class IdentityController implements Controller {
   private final Issuer issuer;
   private final Map<String, Credential> saved;
   private final SortedMap<String, Renewal> renewals = new TreeMap<>();
+
+  /** The identities whose certificate is due, and that wait for a request to finish. */
+  private final Queue<Demand.Need> backlog = new ArrayDeque<>();
+
   private Inputs inputs = new Inputs(PersistentMap.empty(), PersistentMap.empty(), List.of());
   private Demand demand = new Demand(new TreeMap<>(), List.of());
   private Bundle bundle = Bundle.of(List.of());
@@ -123,13 +135,18 @@ public final class IdentityController implements Controller {
   @SuppressWarnings("ReferenceEquality") // runs in every step
   public boolean isDirty() {
     return changed
+        || canRequest()
         || seenIndex != cluster.replica().index()
         || inputs.endpoints != parts.endpoints().published();
   }
 
   @Override
   public long nextDeadlineNanos() {
-    return changed ? context.now() : dueNanos;
+    return changed || canRequest() ? context.now() : dueNanos;
+  }
+
+  private boolean canRequest() {
+    return inFlight < MAX_IN_FLIGHT && !backlog.isEmpty();
   }
 
   @Override
@@ -145,8 +162,12 @@ public final class IdentityController implements Controller {
       dueNanos = context.inMillis(MAX_SLEEP_MILLIS);
       wakeAt(bundle.nextChangeMillis(nowMillis), nowMillis);
       inFlight = renewals.values().stream().filter(renewal -> renewal.requesting).count();
+      backlog.clear();
       demand.permitted().forEach((name, need) -> review(need, renewal(name), nowMillis));
+      requestBacklog();
       publish(nowMillis);
+    } else {
+      requestBacklog();
     }
     dueNanos = Math.min(dueNanos, issuer.publishRoot());
   }
@@ -202,11 +223,28 @@ public final class IdentityController implements Controller {
                 || bundle.renewalMillis(held) <= nowMillis
                 || !held.hasLifetime(need.identity().lifetimeMillis())
                 || !held.names().equals(need.dns().names));
-    if (renewal.review(due) && !bundle.roots().isEmpty() && inFlight < MAX_IN_FLIGHT) {
-      request(need, renewal);
-      inFlight += renewal.requesting ? 1 : 0;
+    if (renewal.review(due) && !bundle.roots().isEmpty()) {
+      backlog.add(need);
     }
     dueNanos = Math.min(dueNanos, renewal.nextDeadlineNanos());
+  }
+
+  private void requestBacklog() {
+    while (canRequest()) {
+      Demand.Need need = backlog.remove();
+      Renewal renewal = renewal(need.identity().name());
+      request(need, renewal);
+      dueNanos = Math.min(dueNanos, renewal.nextDeadlineNanos());
+    }
+  }
+
+  private void finished(String identity, Renewal renewal, String outcome) {
+    renewal.finished(outcome);
+    if (renewal.equals(renewals.get(identity))) {
+      inFlight--;
+    }
+    changed |= backlog.isEmpty();
+    dueNanos = Math.min(dueNanos, context.inMillis(renewals.size() / IDENTITIES_PER_MILLI));
   }
 
   private void wakeAt(long millis, long nowMillis) {
@@ -233,16 +271,13 @@ public final class IdentityController implements Controller {
             .addAllContainerNames(need.dns().containerNames)
             .build()
             .toByteArray();
-    Consumer<String> finish =
-        outcome -> {
-          renewal.finished(outcome);
-          changed = true;
-        };
+    Consumer<String> finish = outcome -> finished(need.identity().name(), renewal, outcome);
     Reply<byte[]> reply =
         Reply.of(
             response -> finish.accept(accept(need.identity(), renewal, keys, response)),
             refusal -> finish.accept("the request to a voter failed: " + refusal.message()));
     renewal.requesting = true;
+    inFlight++;
     if (local) {
       issuer.sign(voter, payload, reply::done);
     } else {

@@ -9,7 +9,6 @@ import io.weft.overlay.agent.control.HostContext;
 import io.weft.overlay.agent.control.Ignored;
 import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.registry.Blob;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.WorkloadIdentity;
@@ -41,6 +40,7 @@ final class Issuer {
   private final Map<NodeId, TokenBucket> budgets = new HashMap<>();
   private @Nullable ClusterCa source;
   private @Nullable WorkloadCa derived;
+  private NameIndex index = NameIndex.EMPTY;
   private boolean publishing;
   private long retryNanos = Long.MIN_VALUE;
 
@@ -145,14 +145,8 @@ final class Issuer {
       return refusal("this worker requests more than a certificate a second");
     }
     Instant now = cluster.localCa().now();
-    var dns =
-        new DnsNames(
-            identity,
-            view().identities().values(),
-            view().services(),
-            view().grant(host).orElseThrow(),
-            request.getContainerNamesList(),
-            view().supports(Capability.LARGE_CERTIFICATES));
+    index = index.updated(view().services());
+    DnsNames dns = index.names(view(), identity, host, request.getContainerNamesList());
     Blob certificate = ca.issue(identity, key, dns.names, now);
     context.event(
         "svid-issued",
