@@ -64,7 +64,7 @@ class PackagesTest {
     three.sh("docker load -i " + packages + "/weft-[0-9]*.oci.tar");
     three.sh(
         "docker run -d --name weft --network host --pid host -e WEFT_JAVA_FLAGS"
-            + " --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_PTRACE --device /dev/net/tun"
+            + " --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_PTRACE --cap-add NET_BROADCAST --device /dev/net/tun"
             + " --security-opt systempaths=unconfined --security-opt apparmor=unconfined"
             + " -v /var/lib/weft:/var/lib/weft -v /run:/run:rslave weft:"
             + WeftVersion.current()

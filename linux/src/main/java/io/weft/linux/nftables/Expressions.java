@@ -72,7 +72,7 @@ final class Expressions {
     List<Integer> arguments = field.arguments();
     if (field.expression().equals(Field.CONSTANT)) {
       ByteBuffer value = ByteBuffer.allocate(field.bytes());
-      arguments.forEach(octet -> value.put(octet.byteValue()));
+      arguments.forEach(value::putInt);
       immediate(register, value.array());
     } else if (field.hasDirection()) {
       add(

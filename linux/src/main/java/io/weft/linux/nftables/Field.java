@@ -1,7 +1,9 @@
 package io.weft.linux.nftables;
 
+import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A value that a rule loads from a packet or its metadata.
@@ -76,10 +78,11 @@ public record Field(String expression, List<Integer> arguments, int bytes, int t
     return word("numgen", count, 0, first);
   }
 
-  /** Sixteen bytes that are part of the rule. nft(8) prints them as an IPv6 address in a set. */
-  static Field constant(byte[] value) {
-    List<Integer> octets = IntStream.range(0, value.length).mapToObj(i -> (int) value[i]).toList();
-    return new Field(CONSTANT, octets, value.length, TYPE_IPV6, value.length * Byte.SIZE);
+  /** A 128-bit constant, given in hexadecimal. In a set, nft(8) prints it as an IPv6 address. */
+  static Field constant(String hex) {
+    IntBuffer words = ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asIntBuffer();
+    return new Field(
+        CONSTANT, List.of(words.get(), words.get(), words.get(), words.get()), 16, TYPE_IPV6, 128);
   }
 
   /** The IP source address. The rule must check the family first. */

@@ -1,10 +1,12 @@
 package io.weft.linux.nftables;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Stores the plain sets whose names differ only in a 128-bit hexadecimal digest as one kernel set.
@@ -21,33 +23,48 @@ public final class SharedSets {
   private static final Pattern DIGEST = Pattern.compile("-([0-9a-f]{32})(?![0-9a-z])");
   private static final String SHARED = "/shared";
 
+  private record Name(String stored, String digest) {}
+
   private SharedSets() {}
 
   /** The set as the kernel has it. Maps and dynamic sets are never shared. */
   static NamedSet stored(NamedSet set) {
-    Matcher digest = DIGEST.matcher(set.name());
-    if (set.value() != null || set.timeoutMillis() > 0 || !digest.find()) {
+    Optional<Name> name = isPlain(set) ? parse(set.name()) : Optional.empty();
+    if (name.isEmpty()) {
       return set;
     }
-    Field tag = Field.constant(HexFormat.of().parseHex(digest.group(1)));
-    return NamedSet.of(
-        digest.replaceFirst(SHARED),
-        Stream.concat(set.key().stream(), Stream.of(tag)).toArray(Field[]::new));
+    List<Field> key = new ArrayList<>(set.key());
+    key.add(Field.constant(name.get().digest()));
+    return new NamedSet(name.get().stored(), key, 0, null);
   }
 
   /** An element of any set, as the kernel has it. */
   static SetElement stored(NamedSet set, SetElement element) {
-    return set.value() == null && set.timeoutMillis() == 0 ? stored(element) : element;
+    return isPlain(set) ? stored(element) : element;
   }
 
   /** An element of a plain set, as the kernel has it. */
   public static SetElement stored(SetElement element) {
-    Matcher digest = DIGEST.matcher(element.set());
-    if (!digest.find()) {
-      return element;
-    }
-    byte[] tag = HexFormat.of().parseHex(digest.group(1));
-    return SetElement.of(digest.replaceFirst(SHARED), element.bytes(), tag);
+    return parse(element.set())
+        .map(
+            name ->
+                SetElement.of(
+                    name.stored(), element.bytes(), HexFormat.of().parseHex(name.digest())))
+        .orElse(element);
+  }
+
+  private static boolean isPlain(NamedSet set) {
+    return set.value() == null && set.timeoutMillis() == 0;
+  }
+
+  private static Optional<Name> parse(String name) {
+    Matcher digest = DIGEST.matcher(name);
+    return digest.find()
+        ? Optional.of(
+            new Name(
+                name.substring(0, digest.start()) + SHARED + name.substring(digest.end()),
+                digest.group(1)))
+        : Optional.empty();
   }
 
   /** The inverse of {@link #stored(SetElement)}, except that the key stays padded to four bytes. */

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * cover yet. An engine can connect a running container to another network at any time, even while
  * the agent is down.
  *
+ * @param namespace the host's ID for the container's network namespace
  * @param mac that of one of the container's Weft interfaces
  * @param directions those in which it is isolated; with none, the table is removed
  * @param filtered the indexes of the host's interfaces that lead to it, and at which policy applies
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  */
 record InterfaceGuard(
     String netns,
+    int namespace,
     MacAddress mac,
     Set<PolicyDirection> directions,
     Set<Integer> filtered,
@@ -45,8 +47,8 @@ record InterfaceGuard(
    * Installs the table. Sets the interfaces that no rule can cover down, and returns their names.
    */
   List<String> apply() {
-    try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(netns));
-        Kernel inside = LinuxKernel.open(namespace)) {
+    try (NetworkNamespace container = NetworkNamespace.open(Path.of(netns));
+        Kernel inside = LinuxKernel.open(container)) {
       TableReconciler table = new TableReconciler(inside.nftables(), TABLE);
       if (directions.isEmpty()) {
         table.remove();
@@ -75,9 +77,12 @@ record InterfaceGuard(
                               && (link.peer().namespace() != host.namespace()
                                   || filtered.contains(link.peer().index())),
                       Collectors.mapping(LinkState::index, Collectors.toList())));
-      var _ =
-          table.apply(
-              byCover, rules -> directions.forEach(direction -> render(rules, direction, byCover)));
+      Ruleset rules = new Ruleset(TABLE);
+      directions.forEach(direction -> render(rules, direction, byCover));
+      // A needless write would announce a change, and so cause the next check.
+      if (inside.nftables().list(TABLE).filter(rules.listing()::equals).isEmpty()) {
+        var _ = table.apply(rules);
+      }
       // A raw socket bypasses the table, which is harmless only where the host's rules are about to
       // follow.
       List<LinkState> refused =
@@ -110,12 +115,12 @@ record InterfaceGuard(
         chain, ingress ? TableChange.PREROUTING : TableChange.POSTROUTING, KernelIds.CHAIN_POLICY);
     byCover
         .getOrDefault(true, List.of())
-        .forEach(index -> rules.rule(chain).is(device, index).accept());
+        .forEach(index -> rules.rule(chain).is(device, index).accept("covered " + index));
     rules.rule(chain).reply().accept();
     rules.rule(chain).related().accept();
     byCover
         .getOrDefault(false, List.of())
-        .forEach(index -> rules.rule(chain).is(device, index).drop());
+        .forEach(index -> rules.rule(chain).is(device, index).drop("uncovered " + index));
     (ingress ? rules.rule(chain).inByName(ENGINES) : rules.rule(chain).outByName(ENGINES)).drop();
   }
 }

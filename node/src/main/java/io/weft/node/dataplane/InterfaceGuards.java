@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,12 +32,10 @@ import java.util.stream.Stream;
  * entering a thousand namespaces would delay the host's rules.
  */
 final class InterfaceGuards implements AutoCloseable {
-  private static final long MIN_PERIOD_MILLIS = 2_000;
-  private static final long MILLIS_PER_CONTAINER = 100;
-
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("weft-interface-guards").daemon().factory());
+  private final GuardSchedule schedule = new GuardSchedule(thread, this::check);
   private volatile Map<String, InterfaceGuard> wanted = Map.of();
   private final Map<String, Problem> problems = new ConcurrentHashMap<>();
 
@@ -46,7 +44,6 @@ final class InterfaceGuards implements AutoCloseable {
 
   // For the guards' thread.
   private final Map<String, InterfaceGuard> installed = new HashMap<>();
-  private boolean scanning;
 
   static Set<PolicyDirection> directions(FilterNetwork network, FilterNetwork.Port port) {
     return Stream.of(PolicyDirection.values())
@@ -93,6 +90,7 @@ final class InterfaceGuards implements AutoCloseable {
               local.netns(),
               new InterfaceGuard(
                   local.netns(),
+                  link.peer().namespace(),
                   local.mac(),
                   directions,
                   filtered.getOrDefault(link.peer().namespace(), Set.of()),
@@ -100,9 +98,12 @@ final class InterfaceGuards implements AutoCloseable {
         }
       }
     }
+    if (guards.values().stream().anyMatch(guard -> !guard.directions().isEmpty())) {
+      schedule.start();
+    }
     if (!guards.equals(wanted)) {
       wanted = guards;
-      thread.execute(() -> reconcile(first ? guards : wanted, false));
+      thread.execute(() -> reconcile(first ? guards : wanted));
     }
   }
 
@@ -136,30 +137,24 @@ final class InterfaceGuards implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  private void reconcile(Map<String, InterfaceGuard> guards, boolean all) {
+  private void reconcile(Map<String, InterfaceGuard> guards) {
     for (InterfaceGuard old : List.copyOf(installed.values())) {
       if (!guards.containsKey(old.netns())) {
-        apply(new InterfaceGuard(old.netns(), old.mac(), Set.of(), Set.of(), Set.of()));
+        apply(
+            new InterfaceGuard(
+                old.netns(), old.namespace(), old.mac(), Set.of(), Set.of(), Set.of()));
       }
     }
     guards.values().stream()
-        .filter(
-            guard ->
-                (all && !guard.directions().isEmpty())
-                    || (!all && !guard.equals(installed.get(guard.netns()))))
+        .filter(guard -> !guard.equals(installed.get(guard.netns())))
         .forEach(this::apply);
-    // Nothing on the host announces an interface whose other end is elsewhere.
-    if (!scanning && !installed.isEmpty() && !thread.isShutdown()) {
-      scanning = true;
-      var _ =
-          thread.schedule(
-              () -> {
-                scanning = false;
-                reconcile(wanted, true);
-              },
-              Math.max(MIN_PERIOD_MILLIS, installed.size() * MILLIS_PER_CONTAINER),
-              TimeUnit.MILLISECONDS);
-    }
+  }
+
+  private int check(IntPredicate namespaces) {
+    List<InterfaceGuard> due =
+        installed.values().stream().filter(guard -> namespaces.test(guard.namespace())).toList();
+    due.forEach(this::apply);
+    return due.size();
   }
 
   private void apply(InterfaceGuard guard) {
@@ -178,6 +173,7 @@ final class InterfaceGuards implements AutoCloseable {
       }
     } catch (RuntimeException e) {
       if (!guard.directions().isEmpty() && NetworkNamespace.isMountedOn(Path.of(guard.netns()))) {
+        schedule.request(guard.namespace());
         problem =
             Problem.fail(
                 "policy-unenforced",
@@ -200,6 +196,7 @@ final class InterfaceGuards implements AutoCloseable {
   /** Leaves the guards in force. */
   @Override
   public void close() {
+    schedule.close();
     thread.shutdownNow();
   }
 }
