@@ -27,8 +27,8 @@ import java.util.List;
  * chain count-S      { counter name denied-P; ... }
  * </pre>
  *
- * <p>S is a {@link Selection}, and P one of its policies. {@link AllowRules} writes the chains
- * {@code policy-S} and {@code ports-Q}.
+ * <p>S stands for a {@link Selection}, which names its chains, and P for one of its policies.
+ * {@link AllowRules} writes the chains {@code policy-S} and {@code ports-Q}.
  */
 final class DirectionRules {
   /** With more peers and ports than this, a cache lookup is cheaper than the rules. */

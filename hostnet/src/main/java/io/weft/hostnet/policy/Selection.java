@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
  * packet costs one lookup for all of them, and a change to one rewrites no other selector's rules.
  */
 record Selection(Layout.Network network, String group, List<FilterPolicy> policies) {
+  /** In units of {@link FilterPolicy#size}. */
+  private static final int LARGE = 256;
+
   static List<Selection> all(Layout layout, PolicyDirection direction) {
     return layout.networks().stream()
         .flatMap(
@@ -31,9 +34,15 @@ record Selection(Layout.Network network, String group, List<FilterPolicy> polici
     return SetNames.selected(network.vni(), group);
   }
 
-  /** The name of one of its chains. */
+  /**
+   * The name of one of its chains. A large chain is named after its contents, so that a change
+   * fills a new one. Unlike a replacement, that can be split into transactions that a user
+   * namespace permits.
+   */
   String chain(String purpose) {
-    return purpose + "-" + network.vni() + "-" + group;
+    String contents =
+        RuleBudget.size(policies) > LARGE ? SetNames.digest(policies.toString()) : group;
+    return purpose + "-" + network.vni() + "-" + contents;
   }
 
   List<FilterPolicy.Rule> rules() {

@@ -46,8 +46,8 @@ public final class IdentityController implements Controller {
   private static final long TIMEOUT_MILLIS = 5_000;
 
   /**
-   * While there is a backlog, new certificates wait a millisecond for this many identities before
-   * they are published. Publishing visits every identity, so doing it for each would be quadratic.
+   * During a backlog, publishing is delayed by 1 ms per this many identities. It visits all of
+   * them, so publishing after each response would be quadratic.
    */
   private static final int IDENTITIES_PER_MILLI = 4;
 
@@ -242,6 +242,8 @@ public final class IdentityController implements Controller {
     renewal.finished(outcome);
     if (renewal.equals(renewals.get(identity))) {
       inFlight--;
+      Demand.Need need = Objects.requireNonNull(demand.permitted().get(identity));
+      review(need, renewal, cluster.localCa().now().toEpochMilli());
     }
     changed |= backlog.isEmpty();
     dueNanos = Math.min(dueNanos, context.inMillis(renewals.size() / IDENTITIES_PER_MILLI));

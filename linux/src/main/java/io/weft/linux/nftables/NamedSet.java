@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A hash set and the fields that a rule looks up in it. The first rule that uses it declares it.
  *
  * @param name see {@link SharedSets} for names that contain a digest
- * @param key at most five fields
+ * @param key at most five fields, or four in a shared set
  * @param timeoutMillis the lifetime of elements that rules add; 0 if only Weft adds them
  * @param value what a map's keys lead to, where no fields stand for a chain; null for a plain set
  * @param size how many elements it holds; 0 for the kernel's default

@@ -119,7 +119,8 @@ public final class Ruleset extends RuleSink {
 
   /**
    * Adds a part that depends only on immutable {@code inputs}, and renders it unless it is cached.
-   * No other rule may be added to its chains.
+   * The inputs must differ from those of any other kind of part, and no other rule may be added to
+   * its chains.
    */
   public void include(Object inputs, Consumer<Ruleset> render) {
     include(parts.get(table, inputs, render));

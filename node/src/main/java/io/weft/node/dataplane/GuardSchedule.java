@@ -5,43 +5,55 @@ import io.weft.linux.netlink.Netlink;
 import io.weft.linux.netlink.NetlinkWatch;
 import io.weft.linux.netlink.PeerNamespaceWatch;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
-import java.util.function.ToIntFunction;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a container's {@link InterfaceGuard} is checked: after the kernel has announced a
- * change of its links or tables, and at a slow resync. Thread-safe.
+ * change of its links or tables, and at a slow resync. Containers are known by their namespaces'
+ * IDs. Thread-safe.
+ *
+ * <p>Each tick checks one container whose links have changed, and one other. A container therefore
+ * cannot keep the agent busy, and a new interface does not wait for a resync of all the rest.
  */
 final class GuardSchedule implements AutoCloseable {
   /** Lets an engine finish configuring a new interface. */
-  private static final long SETTLE_MILLIS = 500;
+  private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The pause after each check, so that a container's changes cannot keep the agent busy. */
-  private static final long PAUSE_MILLIS = 100;
-
+  private static final long TICK_MILLIS = 100;
   private static final long RESYNC_MILLIS = TimeUnit.MINUTES.toMillis(5);
   private static final long UNWATCHED_RESYNC_MILLIS = 2_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(GuardSchedule.class);
 
   private final ScheduledExecutorService thread;
-  private final ToIntFunction<IntPredicate> check;
+  private final Supplier<Collection<Integer>> guarded;
+  private final IntConsumer check;
   private final List<PeerNamespaceWatch> watches = new ArrayList<>();
-  private Set<Integer> changed = new HashSet<>();
-  private boolean scheduled;
+
+  /** When each container whose links have changed is due, in nanoseconds. */
+  private final SequencedMap<Integer, Long> urgent = new LinkedHashMap<>();
+
+  private final SequencedSet<Integer> routine = new LinkedHashSet<>();
+  private boolean ticking;
   private boolean started;
   private boolean closed;
 
-  /** {@code check} checks the namespaces whose IDs match, and returns how many there were. */
-  GuardSchedule(ScheduledExecutorService thread, ToIntFunction<IntPredicate> check) {
+  /** {@code guarded} must be thread-safe, and {@code check} runs on {@code thread}. */
+  GuardSchedule(
+      ScheduledExecutorService thread, Supplier<Collection<Integer>> guarded, IntConsumer check) {
     this.thread = thread;
+    this.guarded = guarded;
     this.check = check;
   }
 
@@ -53,8 +65,10 @@ final class GuardSchedule implements AutoCloseable {
     started = true;
     long period = RESYNC_MILLIS;
     try {
-      watch(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS);
-      watch(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES);
+      watches.add(
+          new PeerNamespaceWatch(Netlink.PROTOCOL_ROUTE, NetlinkWatch.LINKS, this::linksChanged));
+      watches.add(
+          new PeerNamespaceWatch(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES, this::request));
     } catch (LibcException e) {
       LOG.info(
           "event=containers-polled cause=\"{}\" remedy=\"give the agent CAP_NET_BROADCAST\"",
@@ -66,36 +80,45 @@ final class GuardSchedule implements AutoCloseable {
             () -> request(PeerNamespaceWatch.ALL), period, period, TimeUnit.MILLISECONDS);
   }
 
-  private void watch(int protocol, int groups) {
-    watches.add(new PeerNamespaceWatch(protocol, groups, this::request));
+  private synchronized void linksChanged(int namespace) {
+    if (namespace == PeerNamespaceWatch.ALL) {
+      request(namespace);
+    } else if (guarded.get().contains(namespace)) {
+      urgent.putIfAbsent(namespace, System.nanoTime() + SETTLE_NANOS);
+      keepTicking();
+    }
   }
 
-  /** Has a namespace checked soon. */
+  /** Queues a container, or all of them, for a routine check. */
   synchronized void request(int namespace) {
-    changed.add(namespace);
-    if (!scheduled && !closed) {
-      scheduled = true;
-      var _ = thread.schedule(this::run, SETTLE_MILLIS, TimeUnit.MILLISECONDS);
+    if (namespace == PeerNamespaceWatch.ALL) {
+      routine.addAll(guarded.get());
+    } else if (guarded.get().contains(namespace)) {
+      routine.add(namespace);
+    }
+    keepTicking();
+  }
+
+  private void keepTicking() {
+    if (!ticking && !closed && !(urgent.isEmpty() && routine.isEmpty())) {
+      ticking = true;
+      var _ =
+          thread.schedule(
+              () -> takeDue().forEach(check::accept), TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void run() {
-    Set<Integer> due;
-    synchronized (this) {
-      due = changed;
-      changed = new HashSet<>();
+  private synchronized List<Integer> takeDue() {
+    List<Integer> due = new ArrayList<>();
+    if (!urgent.isEmpty() && urgent.firstEntry().getValue() <= System.nanoTime()) {
+      due.add(urgent.pollFirstEntry().getKey());
     }
-    int checked = check.applyAsInt(id -> due.contains(id) || due.contains(PeerNamespaceWatch.ALL));
-    synchronized (this) {
-      if (!closed) {
-        var _ = thread.schedule(this::resume, checked * PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-      }
+    if (!routine.isEmpty()) {
+      due.add(routine.removeFirst());
     }
-  }
-
-  private synchronized void resume() {
-    scheduled = false;
-    changed.stream().findAny().ifPresent(this::request);
+    ticking = false;
+    keepTicking();
+    return due;
   }
 
   @Override

@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +34,12 @@ final class InterfaceGuards implements AutoCloseable {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("weft-interface-guards").daemon().factory());
-  private final GuardSchedule schedule = new GuardSchedule(thread, this::check);
+
+  /** The wanted guards that have a direction, by namespace. */
+  private volatile Map<Integer, List<InterfaceGuard>> isolated = Map.of();
+
+  private final GuardSchedule schedule =
+      new GuardSchedule(thread, () -> isolated.keySet(), this::check);
   private volatile Map<String, InterfaceGuard> wanted = Map.of();
   private final Map<String, Problem> problems = new ConcurrentHashMap<>();
 
@@ -98,11 +102,15 @@ final class InterfaceGuards implements AutoCloseable {
         }
       }
     }
-    if (guards.values().stream().anyMatch(guard -> !guard.directions().isEmpty())) {
-      schedule.start();
-    }
     if (!guards.equals(wanted)) {
       wanted = guards;
+      isolated =
+          guards.values().stream()
+              .filter(guard -> !guard.directions().isEmpty())
+              .collect(Collectors.groupingBy(InterfaceGuard::namespace));
+      if (!isolated.isEmpty()) {
+        schedule.start();
+      }
       thread.execute(() -> reconcile(first ? guards : wanted));
     }
   }
@@ -150,11 +158,8 @@ final class InterfaceGuards implements AutoCloseable {
         .forEach(this::apply);
   }
 
-  private int check(IntPredicate namespaces) {
-    List<InterfaceGuard> due =
-        installed.values().stream().filter(guard -> namespaces.test(guard.namespace())).toList();
-    due.forEach(this::apply);
-    return due.size();
+  private void check(int namespace) {
+    isolated.getOrDefault(namespace, List.of()).forEach(this::apply);
   }
 
   private void apply(InterfaceGuard guard) {

@@ -469,6 +469,22 @@ class PolicyEnforcerTest {
     assertDelivery(web, db, ++nextPort, false);
   }
 
+  @Test
+  void aLargeChainIsFilledBeforeItIsUsed() throws IOException {
+    String chains = "nft list chains bridge | grep 'chain policy-' | sort -u";
+    String[] specs =
+        IntStream.range(0, 200)
+            .mapToObj(i -> i == 0 ? DB : DB.replace("app: web", "app: absent" + i))
+            .toArray(String[]::new);
+    rig.enforce(specs);
+    assertEnforced();
+    String before = host.sh(chains);
+    specs[0] = DB.replace("app: web", "app: none");
+    rig.enforce(specs);
+    assertThat(host.sh(chains)).hasLineCount(1).isNotEqualTo(before);
+    assertDelivery(web, db, ++nextPort, false);
+  }
+
   /** {@link #DB}, and policies with selectors of their own that match db but admit nobody. */
   private static String[] dbAndSelectors(int count) {
     String spec =
