@@ -143,8 +143,8 @@ abstract class TableReconcilerContract {
 
   private static Ruleset sharing(String digits) {
     Ruleset rules = rules();
-    for (char digit : digits.toCharArray()) {
-      NamedSet group = NamedSet.of(member(digit, 0).set(), Field.source(false));
+    for (int i = 0; i < digits.length(); i++) {
+      NamedSet group = NamedSet.of(member(digits.charAt(i), 0).set(), Field.source(false));
       rules.rule("web").family(false).in(group).accept();
     }
     return rules;
