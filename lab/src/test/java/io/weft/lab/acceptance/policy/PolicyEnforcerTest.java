@@ -487,14 +487,17 @@ class PolicyEnforcerTest {
 
   /** {@link #DB}, and policies with selectors of their own that match db but admit nobody. */
   private static String[] dbAndSelectors(int count) {
-    String spec =
-        """
+    return IntStream.rangeClosed(0, count)
+        .mapToObj(i -> i == 0 ? DB : withOwnSelector(i))
+        .toArray(String[]::new);
+  }
+
+  private static String withOwnSelector(int number) {
+    return """
         {podSelector: {matchLabels: {app: db}, matchExpressions: [{key: no%1$d, operator: DoesNotExist}]},
          ingress: [{from: [{podSelector: {matchLabels: {app: absent%1$d}}}]}]}
-        """;
-    return IntStream.rangeClosed(0, count)
-        .mapToObj(i -> i == 0 ? DB : spec.formatted(i))
-        .toArray(String[]::new);
+        """
+        .formatted(number);
   }
 
   @Test
