@@ -7,6 +7,7 @@ import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
 import io.weft.linux.nftables.TableChange;
 import io.weft.linux.nftables.TableReconciler;
+import io.weft.linux.nftables.TableState;
 import io.weft.vxlan.desired.KernelIds;
 import io.weft.vxlan.desired.PolicyDirection;
 import io.weft.vxlan.kernel.Kernel;
@@ -44,15 +45,23 @@ record InterfaceGuard(
   private static final String ENGINES = "eth";
 
   /**
-   * Installs the table. Sets the interfaces that no rule can cover down, and returns their names.
+   * The result of {@link #apply}.
+   *
+   * @param refused the names of the interfaces that are set down
+   * @param inputs what the table was rendered from
    */
-  List<String> apply() {
+  record Applied(List<String> refused, List<Object> inputs, TableState table) {
+    static final Applied NOTHING = new Applied(List.of(), List.of(), TableState.NONE);
+  }
+
+  /** Installs the table, and sets the interfaces that no rule can cover down. */
+  Applied apply(Applied last) {
     try (NetworkNamespace container = NetworkNamespace.open(Path.of(netns));
         Kernel inside = LinuxKernel.open(container)) {
       TableReconciler table = new TableReconciler(inside.nftables(), TABLE);
       if (directions.isEmpty()) {
         table.remove();
-        return List.of();
+        return Applied.NOTHING;
       }
       List<LinkState> links = inside.links();
       LinkState.Peer host =
@@ -62,7 +71,7 @@ record InterfaceGuard(
               .findFirst()
               .orElse(null);
       if (host == null) {
-        return List.of();
+        return Applied.NOTHING;
       } // the path leads to another container by now
       List<LinkState> outward = links.stream().filter(InterfaceGuard::leadsOut).toList();
       // A veth pair to a third namespace, such as a Swarm network's, leads only to other
@@ -77,11 +86,15 @@ record InterfaceGuard(
                               && (link.peer().namespace() != host.namespace()
                                   || filtered.contains(link.peer().index())),
                       Collectors.mapping(LinkState::index, Collectors.toList())));
-      Ruleset rules = new Ruleset(TABLE);
-      directions.forEach(direction -> render(rules, direction, byCover));
+      List<Object> inputs = List.of(directions, byCover);
+      TableState state = inside.nftables().state(TABLE);
       // A needless write would announce a change, and so cause the next check.
-      if (inside.nftables().list(TABLE).filter(rules.listing()::equals).isEmpty()) {
-        var _ = table.apply(rules);
+      if (!inputs.equals(last.inputs())
+          || !state.equals(last.table())
+          || List.of(TableState.NONE, TableState.OVERSIZED).contains(state)) {
+        var _ =
+            table.apply(inputs, rules -> directions.forEach(each -> render(rules, each, byCover)));
+        state = inside.nftables().state(TABLE);
       }
       // A raw socket bypasses the table, which is harmless only where the host's rules are about to
       // follow.
@@ -97,7 +110,7 @@ record InterfaceGuard(
       refused.stream()
           .filter(LinkState::up)
           .forEach(link -> inside.change(new KernelChange.SetUp(link.name(), false)));
-      return refused.stream().map(LinkState::name).toList();
+      return new Applied(refused.stream().map(LinkState::name).toList(), inputs, state);
     }
   }
 
@@ -115,12 +128,12 @@ record InterfaceGuard(
         chain, ingress ? TableChange.PREROUTING : TableChange.POSTROUTING, KernelIds.CHAIN_POLICY);
     byCover
         .getOrDefault(true, List.of())
-        .forEach(index -> rules.rule(chain).is(device, index).accept("covered " + index));
+        .forEach(index -> rules.rule(chain).is(device, index).accept());
     rules.rule(chain).reply().accept();
     rules.rule(chain).related().accept();
     byCover
         .getOrDefault(false, List.of())
-        .forEach(index -> rules.rule(chain).is(device, index).drop("uncovered " + index));
+        .forEach(index -> rules.rule(chain).is(device, index).drop());
     (ingress ? rules.rule(chain).inByName(ENGINES) : rules.rule(chain).outByName(ENGINES)).drop();
   }
 }

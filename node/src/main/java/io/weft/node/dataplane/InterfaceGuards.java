@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -48,6 +49,7 @@ final class InterfaceGuards implements AutoCloseable {
 
   // For the guards' thread.
   private final Map<String, InterfaceGuard> installed = new HashMap<>();
+  private final Map<String, InterfaceGuard.Applied> results = new HashMap<>();
 
   static Set<PolicyDirection> directions(FilterNetwork network, FilterNetwork.Port port) {
     return Stream.of(PolicyDirection.values())
@@ -165,8 +167,14 @@ final class InterfaceGuards implements AutoCloseable {
   private void apply(InterfaceGuard guard) {
     installed.compute(guard.netns(), (_, _) -> guard.directions().isEmpty() ? null : guard);
     Problem problem = null;
+    var last =
+        Objects.requireNonNullElse(results.remove(guard.netns()), InterfaceGuard.Applied.NOTHING);
     try {
-      List<String> refused = thread.isShutdown() ? List.of() : guard.apply();
+      InterfaceGuard.Applied result = thread.isShutdown() ? last : guard.apply(last);
+      if (!guard.directions().isEmpty()) {
+        results.put(guard.netns(), result);
+      }
+      List<String> refused = result.refused();
       if (!refused.isEmpty()) {
         problem =
             Problem.warn(

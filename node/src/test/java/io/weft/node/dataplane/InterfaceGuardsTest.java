@@ -92,7 +92,7 @@ class InterfaceGuardsTest {
       sh(container, "ip link set eth1 up");
       await(down);
     }
-    assertThat(sh(container, "nft list ruleset")).contains("uncovered");
+    assertThat(sh(container, "nft list ruleset")).containsPattern("iif .?eth1.? drop");
   }
 
   @Test
@@ -106,13 +106,25 @@ class InterfaceGuardsTest {
   }
 
   @Test
+  void aReplacedRuleIsRestored() {
+    sh(
+        container,
+        """
+        handle=$(nft --handle list ruleset | sed -n 's/.*eth.* drop # handle //p')
+        nft replace rule inet weft-interfaces ingress handle $handle accept comment forged
+        """);
+    await(GUARDED);
+    assertThat(sh(container, "nft list ruleset")).doesNotContain("forged");
+  }
+
+  @Test
   void aCheckThatFindsNothingWritesNothing() {
     guards.close();
     var guard =
         new InterfaceGuard(path, 0, MAC, Set.of(PolicyDirection.EGRESS), Set.of(), Set.of());
-    assertThat(guard.apply()).isEmpty();
+    InterfaceGuard.Applied first = guard.apply(InterfaceGuard.Applied.NOTHING);
     String handles = sh(container, "nft --handle list ruleset");
-    assertThat(guard.apply()).isEmpty();
+    assertThat(guard.apply(first)).isEqualTo(first);
     assertThat(sh(container, "nft --handle list ruleset")).contains("egress").isEqualTo(handles);
   }
 }
