@@ -84,7 +84,7 @@ public final class IdentityController implements Controller {
   private Bundle bundle = Bundle.of(List.of());
   private @Nullable Grants grants;
   private long seenIndex = -1;
-  private long inFlight;
+  private int inFlight;
   private boolean changed;
   private long dueNanos = Long.MAX_VALUE;
 
@@ -161,14 +161,11 @@ public final class IdentityController implements Controller {
       long nowMillis = cluster.localCa().now().toEpochMilli();
       dueNanos = context.inMillis(MAX_SLEEP_MILLIS);
       wakeAt(bundle.nextChangeMillis(nowMillis), nowMillis);
-      inFlight = renewals.values().stream().filter(renewal -> renewal.requesting).count();
       backlog.clear();
       demand.permitted().forEach((name, need) -> review(need, renewal(name), nowMillis));
-      requestBacklog();
       publish(nowMillis);
-    } else {
-      requestBacklog();
     }
+    requestBacklog();
     dueNanos = Math.min(dueNanos, issuer.publishRoot());
   }
 
@@ -240,8 +237,8 @@ public final class IdentityController implements Controller {
 
   private void finished(String identity, Renewal renewal, String outcome) {
     renewal.finished(outcome);
+    inFlight--;
     if (renewal.equals(renewals.get(identity))) {
-      inFlight--;
       Demand.Need need = Objects.requireNonNull(demand.permitted().get(identity));
       review(need, renewal, cluster.localCa().now().toEpochMilli());
     }
