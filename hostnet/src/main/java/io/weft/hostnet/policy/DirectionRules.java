@@ -47,7 +47,6 @@ final class DirectionRules {
   private final PrefixSets prefixSets;
   final String allow;
   final String drop;
-
   private final boolean bridged;
 
   DirectionRules(Ruleset rules, Layout layout, PolicyDirection direction) {
