@@ -88,7 +88,8 @@ class InterfaceGuardsTest {
     String down = "ip link show eth1 | grep -q 'MULTICAST>'";
     sh(host, "ip link add lan up type bridge");
     sh(host, "ip link add eth1 link lan netns " + path + " type macvlan");
-    for (int i = 0; i < 2; i++) {
+    // The checks that follow the table's own writes can serve the first rounds.
+    for (int i = 0; i < 5; i++) {
       sh(container, "ip link set eth1 up");
       await(down);
     }
