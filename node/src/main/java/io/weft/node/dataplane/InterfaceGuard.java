@@ -48,7 +48,7 @@ record InterfaceGuard(
    * The result of {@link #apply}.
    *
    * @param refused the names of the interfaces that are set down
-   * @param inputs what the table was rendered from
+   * @param inputs what the table was rendered from; empty if the next check must rewrite it
    */
   record Applied(List<String> refused, List<Object> inputs, TableState table) {
     static final Applied NOTHING = new Applied(List.of(), List.of(), TableState.NONE);
@@ -89,12 +89,15 @@ record InterfaceGuard(
       List<Object> inputs = List.of(directions, byCover);
       TableState state = inside.nftables().state(TABLE);
       // A needless write would announce a change, and so cause the next check.
-      if (!inputs.equals(last.inputs())
-          || !state.equals(last.table())
-          || List.of(TableState.NONE, TableState.OVERSIZED).contains(state)) {
-        var _ =
-            table.apply(inputs, rules -> directions.forEach(each -> render(rules, each, byCover)));
+      if (!inputs.equals(last.inputs()) || !state.equals(last.table())) {
+        Ruleset rules = new Ruleset(TABLE);
+        directions.forEach(direction -> render(rules, direction, byCover));
+        var _ = table.apply(rules);
         state = inside.nftables().state(TABLE);
+        // The container may have changed the table before its state was read.
+        if (inside.nftables().list(TABLE).filter(rules.listing()::equals).isEmpty()) {
+          inputs = List.of();
+        }
       }
       // A raw socket bypasses the table, which is harmless only where the host's rules are about to
       // follow.
