@@ -7,7 +7,7 @@
 
   <groupId>io.weft</groupId>
   <artifactId>weft</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
 
   <name>Weft</name>

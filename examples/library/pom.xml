@@ -6,7 +6,7 @@
   <version>1</version>
 
   <properties>
-    <weft.version>0.7.0</weft.version>
+    <weft.version>0.8.0</weft.version>
     <maven.compiler.release>21</maven.compiler.release>
     <!-- The simulator needs JDK 25. -->
     <maven.compiler.testRelease>25</maven.compiler.testRelease>

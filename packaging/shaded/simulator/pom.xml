@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.weft</groupId>
     <artifactId>weft-shaded</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>weft-simulator-shaded</artifactId>
   <name>Weft simulator, shaded</name>
