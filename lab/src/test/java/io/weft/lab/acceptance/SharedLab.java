@@ -1,43 +1,49 @@
 package io.weft.lab.acceptance;
 
+import io.weft.node.api.ApiClient;
+import io.weft.node.api.view.EndpointView;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ParameterContext;
-import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Resolves {@link AcceptanceLab} parameters to one cluster that JUnit closes after the last test
- * class. Its users must inject no faults and must pick network names and subnets of their own.
+ * Resolves {@link AcceptanceLab} parameters to a shared lab of three hosts. Its users undo the
+ * faults that they inject.
  */
-final class SharedLab implements BeforeAllCallback, ParameterResolver {
+final class SharedLab extends SharedCluster<AcceptanceLab> {
   static final int HOSTS = 3;
 
-  @Override
-  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == AcceptanceLab.class;
+  SharedLab() {
+    super(AcceptanceLab.class);
   }
 
   @Override
-  public AcceptanceLab resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return context
-        .getRoot()
-        .getStore(ExtensionContext.Namespace.GLOBAL)
-        .computeIfAbsent(SharedLab.class, _ -> start(), AcceptanceLab.class);
+  AcceptanceLab start() throws IOException {
+    return AcceptanceLab.up(HOSTS);
   }
 
-  /** Skips here, because JUnit reports an abort during parameter resolution as an error. */
   @Override
-  public void beforeAll(ExtensionContext context) {
-    AcceptanceLab.requireNamespaces();
-  }
-
-  private static AcceptanceLab start() {
-    try {
-      return AcceptanceLab.up(HOSTS);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  void reset(AcceptanceLab lab) throws Exception {
+    ApiClient admin = lab.client(1);
+    admin.services().services().forEach(service -> admin.removeService(service.name()));
+    admin.policies().policies().forEach(policy -> admin.removePolicy(policy.name()));
+    for (int host = 1; host <= HOSTS; host++) {
+      for (EndpointView endpoint : lab.client(host).endpoints().endpoints()) {
+        if (endpoint.host().equals("host" + host)) {
+          lab.client(host).detach(endpoint.id());
+        }
+      }
+    }
+    AcceptanceLab.until(
+        "the networks are removed",
+        () -> {
+          admin.networks().networks().forEach(network -> admin.removeNetwork(network.name()));
+          return admin.networks().networks().isEmpty();
+        });
+    lab.untilAllAlive();
+    for (int host = 1; host <= HOSTS; host++) {
+      ApiClient client = lab.client(host);
+      AcceptanceLab.until(
+          "host " + host + " is healthy and has no network",
+          () -> client.status().health().equals("ok") && client.networks().networks().isEmpty());
     }
   }
 }
