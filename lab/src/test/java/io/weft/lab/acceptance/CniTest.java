@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static io.weft.lab.acceptance.SharedHosts.assertSeenBy;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static io.weft.lab.acceptance.SharedHosts.seenBy;
@@ -89,6 +89,7 @@ final class CniTest {
       assertThat(host.sh("tc qdisc show dev " + result.at("/interfaces/0/name").asText()))
           .contains("tbf", "8Mbit");
       succeeded(call(host, "CHECK", "web", config));
+      succeeded(run(host, environment("DEL", "web") + " /usr/lib/cni/portmap", config));
     }
   }
 
@@ -106,7 +107,8 @@ final class CniTest {
         .put("key", "weft.kubernetes.pod")
         .put("value", "db");
     String db = ip(add(two, "db", config), 0);
-    two.sh("iptables -t nat -A PREROUTING -p tcp --dport 8071 -j DNAT --to " + db + ":80");
+    String rule = " PREROUTING -p tcp --dport 8071 -j DNAT --to " + db + ":80";
+    two.sh("iptables -t nat -A" + rule);
     assertSeenBy(ROUTER, two, in("db")).isEqualTo("192.0.2.2");
     assertSeenBy(db, two, "").as("a health probe").isNotEmpty();
     assertThat(seenBy("192.0.2.2:8071", router, "")).isEmpty();
@@ -114,6 +116,7 @@ final class CniTest {
     two.client().removePolicy("pods");
     until("the port opens", () -> seenBy("192.0.2.2:8071", router, "").equals(ROUTER));
     two.sh(in("db") + "ping -c1 -W5 192.0.2.1");
+    two.sh("iptables -t nat -D" + rule);
   }
 
   @Test

@@ -5,18 +5,19 @@ import static io.weft.lab.acceptance.DockerChecks.awaitOutput;
 import static io.weft.lab.acceptance.DockerChecks.eventually;
 import static io.weft.lab.acceptance.DockerChecks.fetch;
 import static io.weft.lab.acceptance.DockerChecks.serve;
+import static io.weft.lab.acceptance.DockerChecks.since;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -25,11 +26,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * What a default deny closes besides packets, and the commands that prove it, on a Compose stack.
  */
 @Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DefaultDenyTest {
@@ -40,10 +43,12 @@ class DefaultDenyTest {
   private DockerHosts hosts;
   private Host one;
   private Host two;
+  private Instant started;
 
   @BeforeAll
-  void start() throws IOException {
-    hosts = DockerHosts.start("deny");
+  void start(DockerHosts shared) {
+    started = Instant.now();
+    hosts = shared;
     one = hosts.host(1);
     two = hosts.host(2);
     DockerChecks.createNetwork(hosts, "blue", "");
@@ -51,14 +56,8 @@ class DefaultDenyTest {
 
   @AfterEach
   void reset() {
-    one.sh("weft policy rm db || true; docker ps -aq | xargs -r docker rm -f");
-  }
-
-  @AfterAll
-  void stop() {
-    if (hosts != null) {
-      hosts.close();
-    }
+    DockerChecks.removePolicy(one, "db");
+    one.sh("docker ps -aq | xargs -r docker rm -f");
   }
 
   private String apply(String keys) {
@@ -267,11 +266,13 @@ class DefaultDenyTest {
     useTheStack.run();
     String suggest = "weft policy suggest shop_default --domains";
     eventually(
-        () -> assertThat(one.run(suggest).out()).contains("from: shop/worker, to: shop/cache"));
+        () ->
+            assertThat(one.run(suggest + since(started)).out())
+                .contains("from: shop/worker, to: shop/cache"));
     one.sh(COMPOSE + "up -d --force-recreate worker");
     one.stopAgent();
     one.startAgent();
-    one.sh(suggest + " >/run/policy.yaml || true");
+    one.sh(suggest + since(started) + " >/run/policy.yaml || true");
     String file = one.sh("cat /run/policy.yaml");
     assertThat(file.lines()).as(file).hasSizeLessThanOrEqualTo(40);
     assertThat(file)

@@ -8,6 +8,7 @@ import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.EndpointView;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -57,6 +58,18 @@ final class DockerChecks {
     for (Host host : List.of(hosts.host(1), hosts.host(2))) {
       awaitOutput(host, "docker network inspect -f '{{.Driver}}' " + name, "weft");
     }
+  }
+
+  /** Removes a policy if it exists, without the cost of the command line's JVM. */
+  static void removePolicy(Host host, String name) {
+    if (host.client().policies().policies().stream().anyMatch(p -> p.name().equals(name))) {
+      host.client().removePolicy(name);
+    }
+  }
+
+  /** The flag that hides the flows and gaps of a shared cluster's earlier users. */
+  static String since(Instant start) {
+    return " --since " + Duration.between(start, Instant.now()).toMillis() + "ms";
   }
 
   static List<String> names(Host host, String network) {
@@ -115,13 +128,31 @@ final class DockerChecks {
         assertion.run();
         return;
       } catch (AssertionError e) {
-        long waited = System.nanoTime() - start;
-        if (waited > timeout.toNanos()) {
+        if (System.nanoTime() - start > timeout.toNanos()) {
           throw e;
         }
-        // Most attempts start a JVM or a Docker client, so a long wait must not poll at full rate.
-        LockSupport.parkNanos(Math.clamp(waited / 5, MIN_POLL.toNanos(), MAX_POLL.toNanos()));
+        backOff(start);
       }
     }
+  }
+
+  /** {@link AcceptanceLab#until}, at the pace of {@link #eventually}. */
+  static void until(String what, AcceptanceLab.Condition condition) throws Exception {
+    long start = System.nanoTime();
+    AcceptanceLab.until(
+        what,
+        () -> {
+          boolean holds = condition.holds();
+          if (!holds) {
+            backOff(start);
+          }
+          return holds;
+        });
+  }
+
+  /** Most attempts start a JVM or a Docker client, so a long wait must not poll at full rate. */
+  private static void backOff(long startNanos) {
+    long waited = System.nanoTime() - startNanos;
+    LockSupport.parkNanos(Math.clamp(waited / 5, MIN_POLL.toNanos(), MAX_POLL.toNanos()));
   }
 }

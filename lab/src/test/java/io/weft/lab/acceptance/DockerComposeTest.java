@@ -18,14 +18,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The network settings of a Compose file take effect or are refused, on two real engines. */
 @Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerComposeTest {
   private static final String UP = "docker compose -f /run/compose.yaml up -d";
@@ -39,18 +40,11 @@ class DockerComposeTest {
   private String redeploy;
 
   @BeforeAll
-  void start() throws IOException {
-    hosts = DockerHosts.start("compose");
+  void start(DockerHosts shared) {
+    hosts = shared;
     one = hosts.host(1);
     two = hosts.host(2);
     redeploy = hasCompose("2.31.0") ? UP : DOWN + "; " + UP;
-  }
-
-  @AfterAll
-  void stop() {
-    if (hosts != null) {
-      hosts.close();
-    }
   }
 
   @Test

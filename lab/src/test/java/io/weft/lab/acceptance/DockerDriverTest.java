@@ -25,9 +25,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The Docker driver's features, on two real engines. */
 @Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerDriverTest {
   private DockerHosts hosts;
@@ -35,15 +37,15 @@ class DockerDriverTest {
   private Host two;
 
   @BeforeAll
-  void start() throws IOException {
-    hosts = DockerHosts.start("driver");
+  void start(DockerHosts shared) {
+    hosts = shared;
     one = hosts.host(1);
     two = hosts.host(2);
-    createNetwork(hosts, "blue", "");
+    createNetwork(hosts, "blue", "--subnet 10.32.0.0/16");
     serve(two, "db", "--network blue --network-alias sql -p 8080:80");
     eventually(() -> assertThat(names(one, "blue")).contains("db"));
 
-    // The main job, with the first container that this agent sees.
+    // The main job, with the first container that this host has on the network.
     assertThat(one.sh("docker run --rm --network blue busybox timeout 20 wget -qO- http://db"))
         .isEqualTo("db");
     serve(one, "app", "--network blue");
@@ -52,10 +54,8 @@ class DockerDriverTest {
   @AfterAll
   void nothingLeaks() {
     if (hosts != null) {
-      try (var _ = hosts) {
-        assertCleanAfterRemoval(one);
-        assertCleanAfterRemoval(two);
-      }
+      assertCleanAfterRemoval(one);
+      assertCleanAfterRemoval(two);
     }
   }
 
@@ -96,7 +96,8 @@ class DockerDriverTest {
       two.sh("docker restart -t 0 cart");
       awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.2:9080", "cart");
     }
-    two.sh("weft service rm store");
+    // Each health check starts a process in the container.
+    two.sh("weft service rm store; docker rm -f cart");
   }
 
   @Test
@@ -344,7 +345,7 @@ class DockerDriverTest {
         .isEqualTo("leaf\n1300");
     eventually(() -> assertThat(names(two, "green")).containsExactly("leaf"));
     two.sh("docker rm -f leaf; docker network rm green");
-    assertThat(two.sh("weft events")).contains("docker-network-kept");
+    assertThat(two.sh("weft events")).containsPattern("docker-network-kept.*green");
     awaitNetwork(hosts, "green");
     two.sh("weft network rm green");
     awaitOutput(one, "docker network ls -qf name=green", "");
@@ -396,7 +397,7 @@ class DockerDriverTest {
   @Test
   void composeReplicasShareTheirServiceName() throws IOException {
     Files.writeString(
-        two.path("/run/compose.yaml"),
+        two.path("/run/replicas.yaml"),
         """
         name: shop
         services:
@@ -405,25 +406,25 @@ class DockerDriverTest {
           blue: {external: true}
           back: {driver: weft, ipam: {driver: weft}}
         """);
-    two.sh("docker compose -f /run/compose.yaml up -d --pull never");
+    two.sh("docker compose -f /run/replicas.yaml up -d --pull never");
     awaitOutput(one, "docker exec app nslookup -type=a web | grep -c '^Address: 10.32'", "2");
     eventually(
         () ->
             assertThat(names(one, "shop_back"))
                 .containsExactlyInAnyOrder("shop-web-1", "shop-web-2"));
     awaitNetwork(hosts, "shop_back");
-    Files.copy(two.path("/run/compose.yaml"), one.path("/run/compose.yaml"));
-    one.sh("docker compose -f /run/compose.yaml create --pull never");
-    two.sh("docker compose -f /run/compose.yaml down");
+    Files.copy(two.path("/run/replicas.yaml"), one.path("/run/replicas.yaml"));
+    one.sh("docker compose -f /run/replicas.yaml create --pull never");
+    two.sh("docker compose -f /run/replicas.yaml down");
     awaitOutput(one, "docker network ls -qf name=shop_back", "");
   }
 
   @Test
   void anAttachedNamespaceSharesTheNetworkUntilItIsDeleted() {
-    one.sh("ip netns add plain; weft attach blue --netns plain --name plain");
-    eventually(() -> assertThat(two.succeeds("docker exec db ping -c1 -W1 plain")).isTrue());
-    one.sh("ip netns del plain");
-    eventually(() -> assertThat(names(two, "blue")).doesNotContain("plain"));
-    assertThat(one.sh("weft events")).containsPattern("endpoint-released.*plain");
+    one.sh("ip netns add loose; weft attach blue --netns loose --name loose");
+    eventually(() -> assertThat(two.succeeds("docker exec db ping -c1 -W1 loose")).isTrue());
+    one.sh("ip netns del loose");
+    eventually(() -> assertThat(names(two, "blue")).doesNotContain("loose"));
+    assertThat(one.sh("weft events")).containsPattern("endpoint-released.*loose");
   }
 }

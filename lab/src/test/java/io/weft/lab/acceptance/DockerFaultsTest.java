@@ -47,6 +47,11 @@ class DockerFaultsTest {
     two.sh(
         "echo '{name: db, network: blue, select: {app: db}, allow: [{from: {app: web}}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
     serve(two, "db", "--network blue --restart always -l app=db");
+    eventually(() -> assertThat(names(one, "blue")).contains("db"));
+    assertThat(
+            one.sh("docker run --rm --network blue -l app=web busybox timeout 20 wget -qO- http://db"))
+        .as("the first container that this agent sees")
+        .isEqualTo("db");
     serve(one, "web", "--network blue -l app=web -l org.opencontainers.image.title=web");
     serve(one, "stranger", "--network blue");
     awaitOutput(one, fetch("web", "db"), "db");
@@ -129,7 +134,10 @@ class DockerFaultsTest {
     eventually(() -> assertThat(names(one, "blue")).contains("owner"));
     two.killAgent();
     try {
-      eventually(() -> assertThat(one.sh("weft members")).contains("failed"));
+      eventually(
+          () ->
+              assertThat(one.client().members().members())
+                  .anyMatch(member -> member.state().equals("failed")));
       assertRefused(one, "docker run --rm " + mac + " busybox true", "in use by 'owner'");
     } finally {
       two.startAgent();

@@ -10,7 +10,6 @@ import static io.weft.lab.acceptance.DockerChecks.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
-import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -18,9 +17,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Docker containers with one interface, whose default route leads to Weft's gateway. */
 @Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerGatewayTest {
   private static final String OUTSIDE = "192.0.2.254";
@@ -39,12 +40,13 @@ class DockerGatewayTest {
   private Host two;
 
   @BeforeAll
-  void start() throws IOException {
-    hosts = DockerHosts.start("gateway");
+  void start(DockerHosts shared) {
+    hosts = shared;
     one = hosts.host(1);
     two = hosts.host(2);
     for (Host host : List.of(one, hosts.router())) {
-      host.sh("mkdir /run/www; hostname >/run/www/index.html; busybox httpd -h /run/www");
+      host.sh("mkdir -p /run/www; hostname >/run/www/index.html");
+      host.spawn("site", "busybox httpd -f -h /run/www");
     }
     one.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
     createNetwork(hosts, "blue", "--docker-interfaces one --subnet6 fd00:32::/64");
@@ -55,11 +57,9 @@ class DockerGatewayTest {
   }
 
   @AfterAll
-  void stop() {
+  void nothingLeaks() {
     if (hosts != null) {
-      try (var _ = hosts) {
-        DockerChecks.assertCleanAfterRemoval(one);
-      }
+      DockerChecks.assertCleanAfterRemoval(one);
     }
   }
 
@@ -98,7 +98,7 @@ class DockerGatewayTest {
     assertRefused(one, fetch("app", "[2001:db8::254]"), "unreachable");
     assertThat(one.sh("weft explain app " + OUTSIDE + " tcp/80")).endsWith("no problem found");
 
-    eventually(() -> assertThat(one.sh("weft flows")).containsPattern("app.*" + OUTSIDE));
+    eventually(() -> assertThat(one.sh("weft flows")).containsPattern("blue +app.*" + OUTSIDE));
   }
 
   @Test

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Two hosts for a real dockerd and a real agent each, built by {@code testing/docker/hosts}. Host N
@@ -32,8 +34,10 @@ final class DockerHosts implements AutoCloseable {
 
   private final Path directory;
   private final Path logs;
+  private final int count;
 
-  private DockerHosts(String name) throws IOException {
+  private DockerHosts(String name, int count) throws IOException {
+    this.count = count;
     // Not under target: the path of a Unix socket is limited to 108 bytes.
     directory = Files.createTempDirectory("weft-hosts");
     Path parent = Files.createDirectories(Path.of("target", "docker-hosts").toAbsolutePath());
@@ -42,18 +46,14 @@ final class DockerHosts implements AutoCloseable {
 
   /** Hosts with both engines running and both agents in one cluster. */
   static DockerHosts start(String name) throws IOException {
-    DockerHosts hosts = create(name);
-    try {
-      CompletableFuture.allOf(
-              inBackground(hosts.host(1)::startDocker),
-              inBackground(hosts.host(2)::startDocker),
-              inBackground(hosts::startCluster))
-          .join();
-      return hosts;
-    } catch (RuntimeException e) {
-      hosts.close();
-      throw e;
-    }
+    return create(name)
+        .prepare(
+            hosts ->
+                CompletableFuture.allOf(
+                        inBackground(hosts.host(1)::startDocker),
+                        inBackground(hosts.host(2)::startDocker),
+                        inBackground(hosts::startCluster))
+                    .join());
   }
 
   /**
@@ -65,7 +65,7 @@ final class DockerHosts implements AutoCloseable {
   }
 
   static DockerHosts create(String name, int count) throws IOException {
-    DockerHosts hosts = new DockerHosts(name);
+    DockerHosts hosts = new DockerHosts(name, count);
     Outcome check = hosts.script(List.of("check"));
     if (check.code() != 0) {
       Files.delete(hosts.directory);
@@ -74,6 +74,17 @@ final class DockerHosts implements AutoCloseable {
     hosts.writeLauncher();
     hosts.require(List.of("up", Integer.toString(count)));
     return hosts;
+  }
+
+  /** Runs a step of the set-up, and removes the hosts if it fails. */
+  DockerHosts prepare(Consumer<DockerHosts> step) {
+    try {
+      step.accept(this);
+      return this;
+    } catch (RuntimeException | AssertionError e) {
+      close();
+      throw e;
+    }
   }
 
   /** Creates the cluster and starts both agents. */
@@ -93,6 +104,11 @@ final class DockerHosts implements AutoCloseable {
   /** Host 1 or 2. */
   Host host(int number) {
     return new Host(number);
+  }
+
+  /** Every host but the router. */
+  List<Host> all() {
+    return IntStream.rangeClosed(1, count).mapToObj(this::host).toList();
   }
 
   /** The hosts' default router, 192.0.2.254 and 2001:db8::254: a neighbour outside the cluster. */

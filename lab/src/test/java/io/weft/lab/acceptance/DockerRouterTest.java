@@ -73,7 +73,7 @@ class DockerRouterTest {
   @AfterEach
   void removeContainers() {
     assertThat(String.valueOf(one.client().status().warnings())).doesNotContain("docker-address");
-    one.sh("weft policy rm out || true");
+    DockerChecks.removePolicy(one, "out");
     DockerChecks.assertCleanAfterRemoval(one);
   }
 

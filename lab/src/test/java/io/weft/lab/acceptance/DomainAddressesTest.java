@@ -1,14 +1,18 @@
 package io.weft.lab.acceptance;
 
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The ways to an allowed name's address other than an ordinary lookup at 127.0.0.11. */
 @Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 class DomainAddressesTest {
   private static final String RUN = "docker run --network jobs --label app=ci ";
   private static final String ADDED =
@@ -19,55 +23,52 @@ class DomainAddressesTest {
   private static final String DIG = "dig -r +tries=1 +time=10 ";
 
   @Test
-  void everyAddressOfAnAllowedNameWorks() throws Exception {
-    try (DockerHosts hosts = DockerHosts.create("domain-addresses", 1)) {
-      Host host = hosts.host(1);
-      // dnsmasq accepts TCP only on the addresses of an interface.
-      hosts.router().sh("for ip in 203.0.113.54 198.51.100.53; do ip address add $ip dev lo; done");
-      Internet internet =
-          new Internet(
-              hosts,
-              "host-record=www.example.com,198.51.100.1",
-              "host-record=step.example.com,198.51.100.2",
-              "host-record=ns.example.net,198.51.100.53",
-              "host-record=direct.example.org,198.51.100.3");
-      internet.connect(host);
-      hosts.startCluster();
-      host.startDocker();
-      host.spawn(
-          "tools",
-          "sh -c 'mkdir /run/www; echo tools >/run/www/index.html; exec busybox httpd -f -p 8099 -h /run/www'");
-      host.sh(
-          """
-    echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
-    weft network create jobs --subnet 10.70.0.0/16 --subnet6 fd00:70::/64
-    """);
-      AcceptanceLab.until(
-          "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
-      host.sh(RUN + ADDED + "-d --name job busybox sleep 3600");
-      nestNamespace(host);
-      nestEngine(host);
-      assertSuggestionHasTheNames(host);
-      host.sh(
-          """
-    weft policy apply - <<END
-    name: ci
-    network: jobs
-    select: {app: ci}
-    egress:
-      - {domain: "*.example.com", ports: [tcp/80]}
-      - {domain: host.docker.internal, private: [172.16.0.0/12], ports: [tcp/8099]}
-      - {domain: ns.example.net, ports: [tcp/53]}
-      - {cidr: 203.0.113.54/32, ports: [tcp/53]}
-    END
-    """);
-      assertOutsideServersAreReplaced(host);
-      assertAllowedServersAreReached(host);
-      assertBuildStepReachesItsSite(host);
-      assertAddedHostsOpen(host);
-      assertOutsideServersAreReplaced(host);
-      assertThat(internet.queries()).doesNotContain("secret.example.org");
-    }
+  void everyAddressOfAnAllowedNameWorks(DockerHosts hosts) throws Exception {
+    Instant started = Instant.now();
+    Host host = hosts.host(1);
+    // dnsmasq accepts TCP only on the addresses of an interface.
+    hosts.router().sh("for ip in 203.0.113.54 198.51.100.53; do ip address add $ip dev lo; done");
+    Internet internet =
+        new Internet(
+            hosts,
+            "host-record=www.example.com,198.51.100.1",
+            "host-record=step.example.com,198.51.100.2",
+            "host-record=ns.example.net,198.51.100.53",
+            "host-record=direct.example.org,198.51.100.3");
+    internet.connect(host);
+    host.spawn(
+        "tools",
+        "sh -c 'mkdir -p /run/www; echo tools >/run/www/index.html; exec busybox httpd -f -p 8099 -h /run/www'");
+    host.sh(
+        """
+  echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
+  weft network create jobs --subnet 10.70.0.0/16 --subnet6 fd00:70::/64
+  """);
+    until(
+        "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
+    host.sh(RUN + ADDED + "-d --name job busybox sleep 3600");
+    nestNamespace(host);
+    nestEngine(host);
+    assertSuggestionHasTheNames(host, started);
+    host.sh(
+        """
+  weft policy apply - <<END
+  name: ci
+  network: jobs
+  select: {app: ci}
+  egress:
+    - {domain: "*.example.com", ports: [tcp/80]}
+    - {domain: host.docker.internal, private: [172.16.0.0/12], ports: [tcp/8099]}
+    - {domain: ns.example.net, ports: [tcp/53]}
+    - {cidr: 203.0.113.54/32, ports: [tcp/53]}
+  END
+  """);
+    assertOutsideServersAreReplaced(host);
+    assertAllowedServersAreReached(host);
+    assertBuildStepReachesItsSite(host);
+    assertAddedHostsOpen(host);
+    assertOutsideServersAreReplaced(host);
+    assertThat(internet.queries()).doesNotContain("secret.example.org");
   }
 
   /** Gives the job a bridge with NAT and a namespace behind it, as a nested engine does. */
@@ -104,17 +105,17 @@ class DomainAddressesTest {
             + "unshare --mount sh -c 'mount -t tmpfs plugins /run/docker/plugins; exec dockerd -H unix:///run/inner.sock --pidfile /run/inner.pid --data-root /var/lib/inner --exec-root /run/inner --storage-driver vfs --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent $(cat /run/cgroup-parent) --bip 172.31.0.1/24 --dns "
             + Internet.RESOLVER
             + "'");
-    AcceptanceLab.until("the inner engine runs", () -> host.succeeds(INNER + "version"));
+    until("the inner engine runs", () -> host.succeeds(INNER + "version"));
     host.sh(INNER + "import /run/busybox.tar busybox");
   }
 
-  private static void assertSuggestionHasTheNames(Host host) throws Exception {
+  private static void assertSuggestionHasTheNames(Host host, Instant started) {
     assertBuildStepReachesItsSite(host);
     host.sh("docker exec job timeout 60 wget -qO- added.example.com");
     host.sh(NESTED + DIG + "+tcp @192.0.2.254 www.example.com");
     DockerChecks.eventually(
         () ->
-            assertThat(host.sh("weft policy suggest jobs --domains"))
+            assertThat(host.sh("weft policy suggest jobs --domains" + DockerChecks.since(started)))
                 .contains("step.example.com", "added.example.com", "www.example.com")
                 .doesNotContain("198.51.100.", "added.example.org"));
   }
@@ -130,7 +131,7 @@ class DomainAddressesTest {
 
   private static void assertOutsideServersAreReplaced(Host host) throws Exception {
     // Only Weft knows this name. The fixed port stands for a client that keeps its socket.
-    AcceptanceLab.until(
+    until(
         "Weft responds",
         () ->
             host.succeeds(
@@ -170,7 +171,7 @@ class DomainAddressesTest {
     assertThat(host.succeeds(attempt + "added.example.org")).isFalse();
     host.sh(
         "echo '{name: more, network: jobs, select: {}, egress: [{domain: added.example.org}]}' | weft policy apply -");
-    AcceptanceLab.until(
+    until(
         "the new rule opens it", () -> host.succeeds(JOB + "curl -m 2 198.51.100.21"));
     assertThat(host.succeeds(attempt + "edited.example.com")).isFalse();
   }

@@ -1,5 +1,6 @@
 package io.weft.lab.acceptance;
 
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,84 +8,89 @@ import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.ExplainView;
 import io.weft.node.api.view.WorkloadFlowsView;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Domain rules from the lookup to the HTTPS response, with a real agent. */
 @Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 class DomainEgressTest {
   private static final String CURL = "ip netns exec job curl -sS ";
   private static final int CURL_TIMEOUT = 28;
   private static final List<String> SITE = List.of("198.51.100.1", "[2001:db8:100::1]");
 
-  @Test
-  void anAllowedNameWorksFromItsFirstPacketAndThroughARestart() throws Exception {
-    try (DockerHosts hosts = DockerHosts.create("domain-egress", 1)) {
-      Host host = hosts.host(1);
-      new Internet(
-              hosts,
-              "cname=www.example.com,cdn.example.net",
-              "cname=cdn.example.net,edge.example.net",
-              "host-record=edge.example.net,198.51.100.1,2001:db8:100::1",
-              "host-record=late.example.com,198.51.100.2",
-              // An HTTPS record with ipv4hint and ipv6hint.
-              "dns-rr=hint.example.com,65,00010000040004c63364040006001020010db8010000000000000000000004",
-              "host-record=inner.example.com,10.200.0.1",
-              "synth-domain=example.com,198.18.0.0/16,n-")
-          .connect(host);
-      hosts.startCluster();
-      host.sh(
-          """
-          echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
-          weft network create jobs --subnet 10.70.0.0/16 --subnet6 fd00:70::/64
-          echo '{name: ci, network: jobs, select: {app: ci},
-            egress: [{domain: "*.example.com", ports: [tcp/80, tcp/443]}]}' >/run/ci.yaml
-          weft policy apply /run/ci.yaml
-          ip netns add job; ip -n job link set lo up
-          mkdir -p /etc/netns/job; echo nameserver 127.0.0.11 >/etc/netns/job/resolv.conf
-          weft attach jobs --netns job --name job --label app=ci --default-route --dns
-          """);
-      for (String family : List.of("-4", "-6")) {
-        assertThat(host.sh(CURL + family + " https://www.example.com"))
-            .isEqualTo("hello from www.example.com");
-      }
-      assertThat(host.sh(CURL + "'http://n-198-18-0-[1-100].example.com'")).hasLineCount(100);
-      host.sh("ip netns exec job dig -r hint.example.com TYPE65");
-      for (String hint : List.of("198.51.100.4", "[2001:db8:100::4]")) {
-        assertThat(host.sh(CURL + "-g -m 60 http://" + hint)).startsWith("hello");
-      }
-      assertThat(denials(host)).containsOnly("packets 0");
-      for (String url :
-          List.of(
-              "inner.example.com", "www.example.com:8443", "198.51.100.2", "[2001:db8:100::2]")) {
-        assertThat(host.run(CURL + "-m 0.5 -g 'https://" + url + "'").code())
-            .as(url)
-            .isEqualTo(CURL_TIMEOUT);
-      }
-      assertThat(denials(host)).anyMatch(count -> !count.equals("packets 0"));
-      assertThat(explain(host, "www.example.com").steps().getLast())
-          .matches(step -> step.name().equals("probe") && step.ok());
-      assertThat(explain(host, "inner.example.com").steps().getLast().hint()).contains("'private'");
-      assertThat(explain(host, "no.example.com").steps().getLast().actual()).contains("NXDomain");
+  @AfterEach
+  void reset(DockerHosts shared) throws Exception {
+    HostCleanup.reset(shared);
+  }
 
-      host.spawn(
-          "idle",
-          """
-          ip netns exec job bash -c 'exec 3<>/dev/tcp/198.51.100.1/80
-            printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n" >&3; cat <&3 &
-            until [ -e /run/resume ]; do sleep 0.2; done
-            printf "GET / HTTP/1.1\\r\\nHost: after\\r\\n\\r\\n" >&3; wait'
-          """);
-      AcceptanceLab.until("the connection opens", () -> host.log("idle").contains("from before"));
-      host.killAgent();
-      assertCachedAddressesWork(host);
-      host.startAgent();
-      AcceptanceLab.until(
-          "a new name opens", () -> host.succeeds(CURL + "-m 10 https://late.example.com"));
-      assertCachedAddressesWork(host);
-      host.sh("touch /run/resume");
-      AcceptanceLab.until("the connection resumes", () -> host.log("idle").contains("from after"));
+  @Test
+  void anAllowedNameWorksFromItsFirstPacketAndThroughARestart(DockerHosts hosts) throws Exception {
+    Host host = hosts.host(1);
+    new Internet(
+            hosts,
+            "cname=www.example.com,cdn.example.net",
+            "cname=cdn.example.net,edge.example.net",
+            "host-record=edge.example.net,198.51.100.1,2001:db8:100::1",
+            "host-record=late.example.com,198.51.100.2",
+            // An HTTPS record with ipv4hint and ipv6hint.
+            "dns-rr=hint.example.com,65,00010000040004c63364040006001020010db8010000000000000000000004",
+            "host-record=inner.example.com,10.200.0.1",
+            "synth-domain=example.com,198.18.0.0/16,n-")
+        .connect(host);
+    host.sh(
+        """
+        echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
+        weft network create jobs --subnet 10.70.0.0/16 --subnet6 fd00:70::/64
+        echo '{name: ci, network: jobs, select: {app: ci},
+          egress: [{domain: "*.example.com", ports: [tcp/80, tcp/443]}]}' >/run/ci.yaml
+        weft policy apply /run/ci.yaml
+        ip netns add job; ip -n job link set lo up
+        mkdir -p /etc/netns/job; echo nameserver 127.0.0.11 >/etc/netns/job/resolv.conf
+        weft attach jobs --netns job --name job --label app=ci --default-route --dns
+        """);
+    for (String family : List.of("-4", "-6")) {
+      assertThat(host.sh(CURL + family + " https://www.example.com"))
+          .isEqualTo("hello from www.example.com");
     }
+    assertThat(host.sh(CURL + "'http://n-198-18-0-[1-100].example.com'")).hasLineCount(100);
+    host.sh("ip netns exec job dig -r hint.example.com TYPE65");
+    for (String hint : List.of("198.51.100.4", "[2001:db8:100::4]")) {
+      assertThat(host.sh(CURL + "-g -m 60 http://" + hint)).startsWith("hello");
+    }
+    assertThat(denials(host)).containsOnly("packets 0");
+    for (String url :
+        List.of(
+            "inner.example.com", "www.example.com:8443", "198.51.100.2", "[2001:db8:100::2]")) {
+      assertThat(host.run(CURL + "-m 0.5 -g 'https://" + url + "'").code())
+          .as(url)
+          .isEqualTo(CURL_TIMEOUT);
+    }
+    assertThat(denials(host)).anyMatch(count -> !count.equals("packets 0"));
+    assertThat(explain(host, "www.example.com").steps().getLast())
+        .matches(step -> step.name().equals("probe") && step.ok());
+    assertThat(explain(host, "inner.example.com").steps().getLast().hint()).contains("'private'");
+    assertThat(explain(host, "no.example.com").steps().getLast().actual()).contains("NXDomain");
+
+    host.spawn(
+        "idle",
+        """
+        ip netns exec job bash -c 'exec 3<>/dev/tcp/198.51.100.1/80
+          printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n" >&3; cat <&3 &
+          until [ -e /run/resume ]; do sleep 0.2; done
+          printf "GET / HTTP/1.1\\r\\nHost: after\\r\\n\\r\\n" >&3; wait'
+        """);
+    until("the connection opens", () -> host.log("idle").contains("from before"));
+    host.killAgent();
+    assertCachedAddressesWork(host);
+    host.startAgent();
+    until(
+        "a new name opens", () -> host.succeeds(CURL + "-m 10 https://late.example.com"));
+    assertCachedAddressesWork(host);
+    host.sh("touch /run/resume");
+    until("the connection resumes", () -> host.log("idle").contains("from after"));
   }
 
   @Test
@@ -106,7 +112,7 @@ class DomainEgressTest {
         host.sh(
             "weft network create %1$s --subnet 10.7%2$d.0.0/16 --docker-interfaces %1$s"
                 .formatted(mode, modes.indexOf(mode)));
-        AcceptanceLab.until(
+        until(
             "Docker has the network", () -> host.succeeds("docker network inspect " + mode));
         host.spawn(
             mode,
@@ -118,10 +124,10 @@ class DomainEgressTest {
               until [ -e /resume ]; do sleep 0.2; done
               printf "GET / HTTP/1.1\\r\\nHost: after\\r\\n\\r\\n"; sleep 3600) | nc feed.example.com 80'
             """);
-        AcceptanceLab.until("the connection opens", () -> host.log(mode).contains("from before"));
+        until("the connection opens", () -> host.log(mode).contains("from before"));
       }
       forgeAnswer(host);
-      AcceptanceLab.until(
+      until(
           "the answers are recorded",
           () ->
               host.succeeds(
@@ -140,40 +146,36 @@ class DomainEgressTest {
   }
 
   @Test
-  void aDenyAllPolicyCanCloseDnsToOutsideNames() throws Exception {
-    try (DockerHosts hosts = DockerHosts.create("restrict-dns", 1)) {
-      Host host = hosts.host(1);
-      new Internet(hosts, "host-record=www.example.com,198.51.100.1").connect(host);
-      hosts.startCluster();
-      host.startDocker();
-      host.sh("weft network create jobs --subnet 10.70.0.0/16");
-      AcceptanceLab.until(
-          "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
-      host.sh("docker run -d --name job --network jobs busybox sleep 3600");
-      String dig = "nsenter -n -t $(docker inspect -f {{.State.Pid}} job) dig -r @127.0.0.11 ";
-      String apply = "echo '{name: none, network: jobs, select: {}, %s}' | weft policy apply -";
-      host.sh(apply.formatted("egress: [], audit: true"));
-      AcceptanceLab.until(
-          "an audit reports the lookup",
-          () ->
-              host.sh(dig + "www.example.com").contains("198.51.100.1")
-                  && host.sh("weft flows").contains("would-deny"));
-      host.sh(apply.formatted("egress: []"));
-      AcceptanceLab.until(
-          "the name is refused", () -> host.sh(dig + "www.example.com").contains("NXDOMAIN"));
-      assertThat(host.sh(dig + "+short job")).startsWith("10.70.");
-      assertThat(host.run("weft policy explain job www.example.com tcp/443").out())
-          .contains("the lookup is refused");
-      host.killAgent();
-      AcceptanceLab.until(
-          "the standby serves", () -> host.run(dig + "+short job").out().startsWith("10.70."));
-      assertThat(host.sh(dig + "www.example.com")).contains("NXDOMAIN");
-      host.startAgent();
-      host.sh(apply.formatted("egress: [{ports: [udp/53]}]"));
-      AcceptanceLab.until(
-          "the name resolves",
-          () -> host.run(dig + "www.example.com").out().contains("198.51.100.1"));
-    }
+  void aDenyAllPolicyCanCloseDnsToOutsideNames(DockerHosts hosts) throws Exception {
+    Host host = hosts.host(1);
+    new Internet(hosts, "host-record=www.example.com,198.51.100.1").connect(host);
+    host.sh("weft network create jobs --subnet 10.70.0.0/16");
+    until(
+        "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
+    host.sh("docker run -d --name job --network jobs busybox sleep 3600");
+    String dig = "nsenter -n -t $(docker inspect -f {{.State.Pid}} job) dig -r @127.0.0.11 ";
+    String apply = "echo '{name: none, network: jobs, select: {}, %s}' | weft policy apply -";
+    host.sh(apply.formatted("egress: [], audit: true"));
+    until(
+        "an audit reports the lookup",
+        () ->
+            host.sh(dig + "www.example.com").contains("198.51.100.1")
+                && host.succeeds("weft flows | grep 'jobs .*www.example.com.*would-deny'"));
+    host.sh(apply.formatted("egress: []"));
+    until(
+        "the name is refused", () -> host.sh(dig + "www.example.com").contains("NXDOMAIN"));
+    assertThat(host.sh(dig + "+short job")).startsWith("10.70.");
+    assertThat(host.run("weft policy explain job www.example.com tcp/443").out())
+        .contains("the lookup is refused");
+    host.killAgent();
+    until(
+        "the standby serves", () -> host.run(dig + "+short job").out().startsWith("10.70."));
+    assertThat(host.sh(dig + "www.example.com")).contains("NXDOMAIN");
+    host.startAgent();
+    host.sh(apply.formatted("egress: [{ports: [udp/53]}]"));
+    until(
+        "the name resolves",
+        () -> host.run(dig + "www.example.com").out().contains("198.51.100.1"));
   }
 
   /**
@@ -189,7 +191,7 @@ class DomainEgressTest {
             + "dnsmasq -d -C /dev/null -R -z -a "
             + Internet.RESOLVER
             + " --host-record=forged.example.com,198.51.100.3");
-    AcceptanceLab.until(
+    until(
         "the forged answer is recorded",
         () ->
             host.succeeds(
@@ -208,7 +210,7 @@ class DomainEgressTest {
         - {network: one, name: cdn.example.com, type: CNAME, values: [cdn.example.net]}' >/run/dns.yaml
         weft apply -f /run/dns.yaml
         """);
-    AcceptanceLab.until(
+    until(
         "the records resolve", () -> host.succeeds("docker exec one ping -c1 a.apps.example"));
     String get = "docker exec one wget -qO- http://";
     assertThat(host.sh(get + "other 2>&1 || true")).contains("bad address");
@@ -232,7 +234,7 @@ class DomainEgressTest {
           egress: [{domain: "*.example.com", ports: [tcp/80]}]}' | weft policy apply -
         """
             .formatted(name);
-    AcceptanceLab.until("the policy is stored", () -> host.succeeds(apply));
+    until("the policy is stored", () -> host.succeeds(apply));
     String exec = "docker exec " + name;
     for (var denied :
         List.of(
@@ -242,7 +244,7 @@ class DomainEgressTest {
             List.of("198.51.100.3 80", "no known lookup"))) {
       String reason = denied.getLast();
       String listed = " | grep -w %s | grep '%s'".formatted(name, reason);
-      AcceptanceLab.until(
+      until(
           reason,
           () ->
               !host.succeeds(exec + " nc -w 1 " + denied.getFirst())
@@ -256,7 +258,7 @@ class DomainEgressTest {
           .contains(reason);
     }
     host.sh(exec + " touch /resume");
-    AcceptanceLab.until("the connection resumes", () -> host.log(name).contains("from after"));
+    until("the connection resumes", () -> host.log(name).contains("from after"));
     assertThat(host.sh(exec + " wget -qO- http://198.51.100.1")).startsWith("hello");
     assertThat(host.sh("weft explain " + name + " 198.51.100.1 80"))
         .contains("allowed by policy sites-" + name);

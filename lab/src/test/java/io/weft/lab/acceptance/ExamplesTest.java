@@ -6,26 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.testing.Prerequisite;
 import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the Compose files under examples/ as their README describes. */
 @Tag("slow")
-@ExtendWith(SharedHosts.class)
+@ExtendWith(SharedDockerPair.class)
 final class ExamplesTest {
   private static final Path EXAMPLES = Path.of("../examples").toAbsolutePath();
-
-  @BeforeAll
-  static void start(DockerHosts hosts) {
-    hosts.host(3).startDocker();
-  }
 
   @Test
   void composeSpansTwoHosts(DockerHosts hosts) throws Exception {
     SharedHosts.createNetwork(hosts.host(1), "shop", "10.77.0.0/16", null);
-    up(hosts.host(3), "shop", "compose/backend.yaml");
+    up(hosts.host(2), "shop", "compose/backend.yaml");
     up(hosts.host(1), "shop", "compose/frontend.yaml");
     until(
         "the frontend serves the backend's page",
@@ -37,10 +31,10 @@ final class ExamplesTest {
   void hostModeNginxReachesAnApplicationOnlyThroughItsSidecar(DockerHosts hosts) throws Exception {
     Host edge = hosts.host(1);
     importImage(edge, "nginx", "stable");
-    importImage(hosts.host(3), "haproxy", "lts");
+    importImage(hosts.host(2), "haproxy", "lts");
     edge.sh(
         "weft network create apps --subnet 10.48.0.0/16 --reserve 10.48.255.0/24; weft expose apps");
-    up(hosts.host(3), "apps", "sidecar/app.yaml");
+    up(hosts.host(2), "apps", "sidecar/app.yaml");
     up(edge, "apps", "sidecar/edge.yaml");
     String request = "curl -sfi -m 5 http://192.0.2.1:8000/";
     until("nginx reaches the sidecar", () -> hosts.router().succeeds(request));

@@ -51,8 +51,9 @@ final class Internet {
           }
         }
         END
-        nginx -e /run/nginx.log -c /run/nginx.conf
         """);
+    router.spawn("nginx", "nginx -e stderr -c /run/nginx.conf -g 'daemon off;'");
+    AcceptanceLab.until("nginx listens", () -> !router.sh("ss -Hltn sport = :8443").isEmpty());
     publish(records);
   }
 
@@ -67,7 +68,7 @@ final class Internet {
     AcceptanceLab.until("dnsmasq listens", () -> !router.sh("ss -Hltn sport = :53").isEmpty());
   }
 
-  /** Makes a host use this resolver and trust these sites. Call it before its daemons start. */
+  /** Makes a host use this resolver and trust these sites. Call it before its containers start. */
   void connect(Host host) throws IOException {
     Files.writeString(host.path("/etc/resolv.conf"), "nameserver " + RESOLVER + "\n");
     host.sh(

@@ -1,5 +1,6 @@
 package io.weft.lab.acceptance;
 
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
@@ -116,7 +117,7 @@ final class ManualPage {
     for (var command : commands(part)) {
       Set<String> outputs = new LinkedHashSet<>();
       try {
-        AcceptanceLab.until(
+        until(
             command.group(),
             () -> {
               var result = hosts.get(command.group(1)).run(IN_DIRECTORY + fill(command.group(2)));

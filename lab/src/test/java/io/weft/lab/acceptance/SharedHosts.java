@@ -5,55 +5,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.NetworkCreation;
 import java.io.IOException;
-import java.util.Objects;
 import org.assertj.core.api.AbstractStringAssert;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ParameterContext;
-import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Resolves {@link DockerHosts} parameters to one cluster of three hosts, with Docker on the first.
- * Its users pick their own names and subnets, and undo the faults that they inject.
+ * Resolves {@link DockerHosts} parameters to a shared cluster of three hosts, with Docker on the
+ * first. Its users undo whatever {@link HostCleanup} does not.
  */
-final class SharedHosts implements BeforeAllCallback, ParameterResolver {
+final class SharedHosts extends SharedCluster<DockerHosts> {
   static final String WEB_ROOT =
       """
       mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin
       printf '#!/bin/sh\\necho; echo "$REMOTE_ADDR"\\n' >index.cgi; chmod +x index.cgi
       """;
 
+  SharedHosts() {
+    super(DockerHosts.class);
+  }
+
   @Override
-  public void beforeAll(ExtensionContext context) throws IOException {
-    if (store(context).get(SharedHosts.class) == null) {
-      DockerHosts hosts = DockerHosts.create("shared", 3);
-      store(context).put(SharedHosts.class, hosts);
-      hosts.host(1).startDocker();
-      hosts.startCluster();
-      for (int host = 1; host <= 3; host++) {
-        hosts.host(host).sh(WEB_ROOT);
-        hosts
-            .host(host)
-            .sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
-      }
-      hosts.router().sh(WEB_ROOT);
-      serveClientAddress(hosts.router(), "");
+  DockerHosts start() throws IOException {
+    return DockerHosts.create("shared", 3).prepare(SharedHosts::startDaemons);
+  }
+
+  private static void startDaemons(DockerHosts hosts) {
+    hosts.host(1).startDocker();
+    hosts.startCluster();
+    for (Host host : hosts.all()) {
+      host.sh(WEB_ROOT);
+      host.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
     }
+    hosts.router().sh(WEB_ROOT);
+    serveClientAddress(hosts.router(), "");
+    HostCleanup.recordState(hosts);
   }
 
   @Override
-  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == DockerHosts.class;
-  }
-
-  @Override
-  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return Objects.requireNonNull(store(context).get(SharedHosts.class));
-  }
-
-  private static ExtensionContext.Store store(ExtensionContext context) {
-    return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
+  void reset(DockerHosts hosts) throws Exception {
+    HostCleanup.reset(hosts);
   }
 
   static void createNetwork(Host host, String name, String subnet, @Nullable String subnet6) {

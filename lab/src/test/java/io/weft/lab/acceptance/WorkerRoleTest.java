@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
