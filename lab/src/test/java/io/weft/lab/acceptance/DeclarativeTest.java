@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.networknt.schema.InputFormat;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
  * The examples of manifests, label services and discovery, with real Docker, Prometheus and
  * Traefik.
  */
-@Tag("slow")
+@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DeclarativeTest {
   private static final Path EXAMPLES = Path.of("../examples").toAbsolutePath().normalize();
@@ -208,6 +208,7 @@ final class DeclarativeTest {
   }
 
   @Test
+  @Tag("slow")
   void labelsMeanWhatTheyMeanToTraefiksDockerProvider() throws Exception {
     // The Docker provider sees exposed ports only if a container is on one of Docker's bridges.
     DockerChecks.createNetwork(hosts, "edge", "--subnet 10.52.0.0/16");
@@ -260,6 +261,7 @@ final class DeclarativeTest {
   }
 
   @Test
+  @Tag("slow")
   void aPolicyNeverMissesALongLabel() throws Exception {
     SharedHosts.createNetwork(one, "vault", "10.54.0.0/16", null);
     String key = "k".repeat(300);

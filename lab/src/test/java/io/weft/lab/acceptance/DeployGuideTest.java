@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs docs/guides/deploy.md with real Compose, nginx and Traefik. */
-@Tag("slow")
+@Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @Timeout(1_800)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DeployGuideTest {
@@ -46,10 +48,10 @@ final class DeployGuideTest {
   }
 
   @BeforeAll
-  static void moveTheStack() throws Exception {
+  static void moveTheStack(DockerHosts shared) throws Exception {
     String traefik = Prometheus.TOOLS.program("traefik");
     var _ = new Prerequisite("docker").program("nginx");
-    hosts = DockerHosts.start("deploy");
+    hosts = shared;
     ManualPage page = new ManualPage("guides/deploy.md");
     page.define("IMAGE", "shop-app");
     for (Host host : List.of(host(1), host(2))) {
@@ -78,9 +80,9 @@ final class DeployGuideTest {
   }
 
   @AfterAll
-  static void stop() {
+  static void disableDiscovery() {
     if (hosts != null) {
-      hosts.close();
+      host(1).sh("weft discovery disable");
     }
   }
 
@@ -156,6 +158,7 @@ final class DeployGuideTest {
 
   /** The three front ends share the replacements, which alternate between the hosts. */
   @Test
+  @Tag("slow")
   @Order(3)
   void noRequestFailsInTwentyReplacementsBehindEachFrontEnd() throws Exception {
     DockerHosts cluster = Objects.requireNonNull(hosts);

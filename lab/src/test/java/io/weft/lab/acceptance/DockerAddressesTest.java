@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Containers keep their addresses, on a real engine. */
-@Tag("slow")
+@Tag("ci")
 @ExtendWith(SharedHosts.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerAddressesTest {

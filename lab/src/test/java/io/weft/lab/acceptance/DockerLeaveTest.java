@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leaving and uninstalling, before and after a Compose stack stops. */
+@Tag("ci")
 class DockerLeaveTest {
   private static final String COMPOSE = "docker compose -p shop -f /run/shop.yaml ";
   private static final String STACK =
@@ -65,7 +66,6 @@ class DockerLeaveTest {
   }
 
   @Test
-  @Tag("slow")
   void aHostLeavesBeforeItsStackStopsAndReturnsAsANewHost() throws Exception {
     String before = host.client().status().node();
     host.sh("cd /var/lib/weft; mkdir -p discarded/1; touch registry-2027-01-05T101500.123Z.backup");

@@ -13,14 +13,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What names mean in containers, on two real engines and the default network's name. */
-@Tag("slow")
+@Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerNamesTest {
   private static final String DB_OF = " --network-alias db -l com.docker.compose.project=";
@@ -39,8 +40,8 @@ class DockerNamesTest {
   private Internet internet;
 
   @BeforeAll
-  void start() throws Exception {
-    hosts = DockerHosts.start("names");
+  void start(DockerHosts shared) throws Exception {
+    hosts = shared;
     one = hosts.host(1);
     two = hosts.host(2);
     createNetwork(hosts, "weft", "");
@@ -76,13 +77,6 @@ class DockerNamesTest {
     awaitOutput(one, fetch("job", "example.com"), "hello from example.com");
   }
 
-  @AfterAll
-  void stop() {
-    if (hosts != null) {
-      hosts.close();
-    }
-  }
-
   @Test
   void aPrivateNameWinsFromTheFirstQueryAndWhileItsContainerRuns() {
     assertThat(one.sh(fetch("app", "db"))).isEqualTo("blog-db");
@@ -96,6 +90,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutTheEnginesApiALookupWaitsForAStalledEngineButNotForItsUpstream() {
     serve(one, "early", "--network weft --dns 127.0.1.1 --dns 127.0.1.2 --dns 127.0.1.3");
     one.sh("docker network connect blog_default early");
@@ -127,6 +122,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void ownNamesResolveFromTheFirstInstruction() {
     serve(one, "first-peer", "--network weft --network-alias peers");
     awaitOutput(two, fetch("shop-db", "peers"), "first-peer");
@@ -156,6 +152,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void ownHostsEntryFollowsTheNetworksAndKeepsTheContainersLines() {
     String cat = " --hostname node busybox cat /etc/hosts | sed -E 's/^[0-9.]+\tnode/OWN/'";
     String withoutIpv6 = "docker run --rm --sysctl net.ipv6.conf.all.disable_ipv6=1 --network ";
@@ -187,6 +184,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void aHostLocalNameNeverLeadsToAnotherHost() {
     List<Host> both = List.of(one, two);
     one.sh("weft dns add weft agent SCOPE host; weft dns add weft cache.test CNAME redis");
@@ -234,6 +232,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void queriesForAServerBehindAnAdvertisedRouteStayInTheTunnel() {
     two.sh(
         """
@@ -297,6 +296,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void warnsWhileProjectsShareOrHideAName() {
     String warning = "Compose projects shop, wiki share the name 'db' on network 'weft'";
     one.sh("docker network create wiki_default");
@@ -311,6 +311,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void aRestartFailsNoRequestOnEitherHost() throws IOException {
     serve(two, "cart", "--network weft --expose 80");
     awaitOutput(one, fetch("app", "cart"), "cart");
@@ -341,6 +342,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void domainRulesCloseDockersResolverAndKeepItsNames() throws IOException {
     assertThat(
             one.sh(
@@ -379,6 +381,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void customServersWorkUnderEgressPolicies() throws IOException {
     String fenced = "--network jobs -l app=fenced --dns ";
     serve(one, "fenced", fenced + Internet.RESOLVER);
@@ -413,6 +416,7 @@ class DockerNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void namesSurviveTheAgentAndPrivateOnesDoNotLeak() throws IOException {
     serve(two, "corp-dns", "--network weft");
     two.spawn(

@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observes a three-tier stack on two hosts, and audits and enforces the suggested policy. */
-@Tag("slow")
+@Tag("ci")
 final class FlowsTest {
   private static final String ROUTER = "192.0.2.254";
   private static final String DB = "10.83.255.3";

@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real resolvers and WireGuard on host 1, with its own /run and /etc. The server is on host 2. */
-@Tag("slow")
+@Tag("ci")
 final class HostNamesTest {
   private static final String SERVICE =
       Path.of("../testing/host-software/service").toAbsolutePath() + " ";
@@ -80,6 +80,7 @@ final class HostNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void namesSurviveRestartsOfResolvedTheAgentAndTheHost() throws Exception {
     one.sh(SERVICE + "stop systemd-resolved; " + SERVICE + "start systemd-resolved");
     assertThat(one.sh(CURL)).isEqualTo("hello");
@@ -137,6 +138,7 @@ final class HostNamesTest {
   }
 
   @Test
+  @Tag("slow")
   void aWireGuardClientReachesAContainerByName() throws Exception {
     Host laptop = hosts.router();
     startResolved(laptop);

@@ -1,6 +1,6 @@
 package io.weft.lab.acceptance;
 
-import static io.weft.lab.acceptance.AcceptanceLab.until;
+import static io.weft.lab.acceptance.DockerChecks.until;
 import static io.weft.lab.acceptance.SharedHosts.in;
 import static io.weft.lab.acceptance.SharedHosts.seenBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Docker and a namespace on host 1, podman 4 on host 2 and podman 5 on host 3, in one network. */
-@Tag("slow")
+@Tag("ci")
 @ExtendWith(SharedHosts.class)
 final class PodmanTest {
   private static final Prerequisite DOCKER = new Prerequisite("docker");
@@ -33,6 +33,7 @@ final class PodmanTest {
     Host two = hosts.host(2);
     Host three = hosts.host(3);
     SharedHosts.createNetwork(one, "blue", "10.76.0.0/16", "fd76::/64");
+    until("Docker has the network", () -> one.succeeds("docker network inspect blue"));
     one.sh(
         "ip netns add plain; weft attach blue --netns plain --name plain; docker run -d --name moby --network blue -v /run/www:/www busybox httpd -f -h /www");
     SharedHosts.serveClientAddress(one, in("plain"));
@@ -93,9 +94,11 @@ final class PodmanTest {
         () ->
             one.client().endpoints().endpoints().stream()
                 .noneMatch(e -> e.name().matches("four|five")));
+    three.sh(podman5 + " rm -f five");
   }
 
   @Test
+  @Tag("slow")
   void aContainerThatIsAlsoOnABridgeResolvesBothNetworksNames(DockerHosts hosts) throws Exception {
     String podman = podman5Root() + "/usr/bin/podman";
     DOCKER.require(Files.exists(Path.of("/usr/lib/podman/aardvark-dns")), "needs aardvark-dns");
@@ -150,6 +153,7 @@ final class PodmanTest {
   }
 
   @Test
+  @Tag("slow")
   void podmanWaitsForAnAgentThatStartsLate(DockerHosts hosts) throws Exception {
     String podman = podman5Root() + "/usr/bin/podman";
     Host host = hosts.host(3);
@@ -177,6 +181,7 @@ final class PodmanTest {
   }
 
   @Test
+  @Tag("slow")
   void aBandwidthLabelReachesTheKernel(DockerHosts hosts) throws Exception {
     String podman = podman5Root() + "/usr/bin/podman";
     Host host = hosts.host(3);
@@ -202,6 +207,7 @@ final class PodmanTest {
   }
 
   @Test
+  @Tag("slow")
   void aPolicySelectsAContainerByItsOwnLabels(DockerHosts hosts) throws Exception {
     String podman5 = podman5Root() + "/usr/bin/podman";
     Host one = hosts.host(1);

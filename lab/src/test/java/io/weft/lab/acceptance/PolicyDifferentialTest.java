@@ -26,17 +26,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Generates containers and policies from a seed, sends real packets along every kind of path, and
  * compares them with both {@code explain} commands and the reach report.
  */
-@Tag("slow")
+@Tag("ci")
+@ExtendWith(SharedDockerPair.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PolicyDifferentialTest {
   private static final List<String> APPS = List.of("web", "db", "job");
@@ -70,30 +71,21 @@ class PolicyDifferentialTest {
   private record Probe(String from, String to, String port, Box subject, List<String> attempts) {}
 
   @BeforeAll
-  void start() throws Exception {
-    hosts = DockerHosts.create("differential", 2);
+  void start(DockerHosts shared) throws Exception {
+    hosts = shared;
     Internet internet = new Internet(hosts, "host-record=" + NAME + ",198.18.0.1");
-    for (Host host : List.of(hosts.host(1), hosts.host(2))) {
+    for (Host host : hosts.all()) {
       internet.connect(host);
       host.sh("cd /proc/sys/net/ipv6/conf/all; test -e force_forwarding || echo 1 >forwarding");
-      host.startDocker();
       host.sh(
           "docker import -c 'LABEL app=web' /run/busybox.tar labelled; docker network create plain");
       host.spawn("server", SCRIPT + " serve");
     }
-    hosts.startCluster();
     for (String mode : MODES) {
       DockerChecks.createNetwork(
           hosts,
           mode,
           "--subnet6 fd00:%d::/64 --docker-interfaces %s".formatted(MODES.indexOf(mode) + 1, mode));
-    }
-  }
-
-  @AfterAll
-  void stop() {
-    if (hosts != null) {
-      hosts.close();
     }
   }
 
@@ -107,11 +99,13 @@ class PolicyDifferentialTest {
 
   /** This seed has a rule for the range of Docker's bridges, whose addresses Docker masquerades. */
   @Test
+  @Tag("slow")
   void theHostIsNotAdmittedByABridgesAddress() {
     compare(383_609_744, 4);
   }
 
   @Test
+  @Tag("slow")
   void neitherDoesOneOfTenThousand() {
     long seed = Long.getLong("weft.seed", new Random().nextInt(1 << 30));
     List<String> failures = new ArrayList<>();
@@ -134,7 +128,6 @@ class PolicyDifferentialTest {
     random = new Random(seed * 0x9e3779b97f4a7c15L);
     String network = MODES.get((int) (seed % MODES.size()));
     String second = MODES.get((int) ((seed + 1) % MODES.size()));
-    Host one = hosts.host(1);
     try {
       // Some containers start under a policy, and the others get one later.
       apply(network, second);
@@ -163,9 +156,9 @@ class PolicyDifferentialTest {
         passed += open.size();
       }
     } finally {
-      one.sh("for n in p0 p1 p2 p3; do weft policy rm $n || true; done");
-      Stream.of(one, hosts.host(2))
-          .forEach(host -> host.sh("docker ps -aq | xargs -r docker rm -f"));
+      ApiClient admin = hosts.host(1).client();
+      admin.policies().policies().forEach(policy -> admin.removePolicy(policy.name()));
+      hosts.all().forEach(host -> host.sh("docker ps -aq | xargs -r docker rm -f"));
     }
   }
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands of docs/operations/backup.md. */
+@Tag("ci")
 final class RebuildGuideTest {
   private static final String CD = "cd /var/lib; ";
   private static final String MANIFEST =
@@ -107,7 +108,6 @@ final class RebuildGuideTest {
   }
 
   @Test
-  @Tag("slow")
   void aBackupFromBeforeACompromiseUndoesItsChangesAndKeepsItsRevocation() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("compromise")) {
       Host first = hosts.host(1);

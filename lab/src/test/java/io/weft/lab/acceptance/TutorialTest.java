@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("ci")
 final class TutorialTest {
   @Test
   void everyCommandPrintsWhatThePageShows() throws Exception {
@@ -28,6 +28,7 @@ final class TutorialTest {
   }
 
   @Test
+  @Tag("slow")
   void theTroubleshootingPageShowsRealOutput() throws Exception {
     try (DockerHosts hosts = DockerHosts.create("explain")) {
       var byPrompt = freshHosts(hosts);
