@@ -68,15 +68,15 @@ show_skipped() {
 # A test stops at its first missing program, so this names every one that is missing.
 show_install_command() {
   skips | grep -q 'needs the program ' || return 0
-  manager=$(package_install_command)
+  manager=$(package_manager)
   packages=$(
     grep -v '^#' "$home/testing/resources/optional-programs.txt" | while read -r program apt dnf zypper pacman apk; do
       command -v "$program" >/dev/null ||
         case $manager in
-          *dnf*) echo "$dnf" ;;
-          *zypper*) echo "$zypper" ;;
-          *pacman*) echo "$pacman" ;;
-          *apk*) echo "$apk" ;;
+          dnf) echo "$dnf" ;;
+          zypper) echo "$zypper" ;;
+          pacman) echo "$pacman" ;;
+          apk) echo "$apk" ;;
           *) echo "$apt" ;;
         esac
     done | sort -u | xargs

@@ -11,8 +11,9 @@ cni_directory() {
 }
 
 check_cni_plugins() {
+  case $(package_manager) in zypper | pacman | apk) suggested=cni-plugins ;; *) suggested=$cni_package ;; esac
   [ "$arch" != "$(uname -m)" ] || cni_directory >/dev/null ||
-    fail 5 "the Kubernetes image needs the standard CNI plugins; skip it with './weft package tar deb rpm image', or run: $(package_install_command $cni_package)"
+    fail 5 "the Kubernetes image needs the standard CNI plugins; skip it with './weft package tar deb rpm image', or run: $(package_install_command "$suggested")"
 }
 
 cni_files() {

@@ -5,7 +5,7 @@
 check_image_tools() {
   PATH=$PATH:/usr/sbin:/sbin
   busybox=busybox
-  [ ! -f /etc/debian_version ] || busybox='busybox-static'
+  [ "$(package_manager)" != apt-get ] || busybox='busybox-static'
   { command -v busybox && command -v iptables; } >/dev/null ||
     fail 5 "the image needs BusyBox and iptables; skip it with './weft package tar deb rpm', or run: $(package_install_command $busybox iptables)"
   [ -z "$base" ] || base_digest >/dev/null 2>&1 ||

@@ -50,7 +50,7 @@ installed_files() {
 plugin_missing=$home/node/src/main/packaging/plugin-missing
 
 go_install_command() {
-  if [ -f /etc/debian_version ]; then package_install_command golang-go; else package_install_command go; fi
+  if [ "$(package_manager)" = apt-get ]; then package_install_command golang-go; else package_install_command go; fi
 }
 
 # Without Go, everything else is still installed. An older plugin works with a newer agent.

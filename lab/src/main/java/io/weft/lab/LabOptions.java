@@ -57,8 +57,7 @@ public record LabOptions(
     }
     if (clocks && LabClock.library().isEmpty()) {
       throw new ApiException(
-          ErrorKind.REFUSED,
-          "--clocks requires libfaketime: install it (for example: apt-get install libfaketime)");
+          ErrorKind.REFUSED, "--clocks requires libfaketime: install the package libfaketime");
     }
   }
 

@@ -204,7 +204,53 @@ final class LauncherTest {
     assertThat(outcome.lines())
         .singleElement()
         .asString()
-        .containsPattern("or run: .*(install .*25|jdk-openjdk)");
+        .containsPattern("or run: .*((install|add) .*25|jdk-openjdk)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "debian, '', trixie, apt-get install -y, apt-get install -y openjdk-25-jdk-headless",
+    "debian, '', bookworm, apt-get install -y, apt-get install -y temurin-25-jdk",
+    "ubuntu, debian, noble, apt-get install -y, apt-get install -y openjdk-25-jdk-headless",
+    "pop, ubuntu debian, focal, apt-get install -y, apt-get install -y temurin-25-jdk",
+    "fedora, '', '', dnf install -y, dnf install -y java-25-openjdk-devel",
+    "rhel, fedora, '', dnf install -y, dnf install -y java-25-openjdk-devel",
+    "rocky, rhel centos fedora, '', dnf install -y, dnf install -y java-25-openjdk-devel",
+    "amzn, fedora, '', dnf install -y, dnf install -y java-25-amazon-corretto-devel",
+    "opensuse-leap, suse opensuse, '', zypper install -y, zypper install -y java-25-openjdk-devel",
+    "arch, '', '', pacman -S, pacman -S jdk-openjdk",
+    "alpine, '', '', apk add, apk add openjdk25-jdk",
+    "gentoo, '', '', YOUR_PACKAGE_MANAGER install, sdk install java 25-tem && sdk install",
+    ", , , YOUR_PACKAGE_MANAGER install, sdk install java 25-tem && sdk install"
+  })
+  void installCommandsFollowTheDistributionWhateverIsOnThePath(
+      String id, String like, String codeName, String forPackages, String forJdk) throws Exception {
+    Path osRelease = folder.resolve("os-release");
+    if (id != null) {
+      Files.writeString(
+          osRelease, "ID=%s\nID_LIKE=\"%s\"\nVERSION_CODENAME=%s\n".formatted(id, like, codeName));
+    }
+    // These functions stand for a machine with every package manager and without Maven.
+    String programs =
+        """
+        id() { echo 1000; }
+        command() { [ "$2" != mvn ]; }
+        """;
+    Path launcher = home.resolve("weft");
+    Files.writeString(
+        launcher,
+        Files.readString(launcher)
+            .replace("/etc/os-release", "'" + osRelease + "'")
+            .replace("# --- go", programs + "#"));
+    Files.createFile(home.resolve("pom.xml"));
+
+    assertThat(weft(jdk, "version").lines()).singleElement().asString().endsWith(forJdk + " maven");
+
+    Files.copy(jdk.resolve("bin/java"), jdk.resolve("bin/javac"));
+    assertThat(weft(jdk, "version").lines())
+        .singleElement()
+        .asString()
+        .endsWith("sudo " + forPackages + " maven");
   }
 
   /** Replaces the launcher's probes, for systems that a test cannot set up. */
