@@ -9,10 +9,11 @@ program_tests=$home/target/weft-test.programs
 
 test_usage() {
   cat <<EOF
-Usage: ./weft test [--all | --skipped] [--verbose] [MAVEN_ARGUMENT...]
+Usage: ./weft test [--all | --skipped | --affected [BASE]] [--verbose] [MAVEN_ARGUMENT...]
 Run the quick test suite. Tests that lack a privilege or a program are skipped and listed.
   --all             Also run the tests tagged 'ci' and 'slow'.
   --skipped         Run only the tests that the last run skipped.
+  --affected        Run the slow tests that a change affects. See './weft test --affected --help'.
   --verbose         Show Maven's output, which is also in target/weft-test.log.
   -Dtest=CLASS      Run one test class, whatever its tags. Implies --verbose.
   -pl MODULE -am    Build and test one module and its dependencies.
@@ -118,6 +119,8 @@ memory_flags() {
 }
 
 test_command() { # [OPTION...] MAVEN_ARGUMENT...
+  # shellcheck source=/dev/null
+  case " $* " in *' --affected '*) . "$home/testing/affected/command.sh" && affected_command "$@"; return ;; esac
   all=no rerun=no filter=show_progress excluded=ci,slow selection=''
   for arg; do
     shift

@@ -2,13 +2,9 @@ package io.weft.node.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weft.testing.Programs;
 import io.weft.testing.SkipListener;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Disabled;
@@ -112,35 +108,6 @@ final class SkippedTestsTest {
 
   /** Runs the launcher with a script in Maven's place. */
   private String weftTest(int exitCode, String maven, String... arguments) throws Exception {
-    Files.createDirectories(folder.resolve("testing/resources"));
-    for (String file : List.of("weft", "testing/test.sh")) {
-      Files.copy(Path.of("..", file), folder.resolve(file), StandardCopyOption.REPLACE_EXISTING);
-    }
-    Files.writeString(
-        folder.resolve("testing/resources/optional-programs.txt"),
-        "absent" + " its-package".repeat(5) + "\nsh" + " present".repeat(5) + "\n");
-    Files.writeString(folder.resolve("pom.xml"), "");
-    script(folder.resolve("mvn"), "case $* in *--version) exit ;; esac\n" + maven);
-    script(folder.resolve("jdk/bin/java"), "exit 0");
-    script(folder.resolve("jdk/bin/javac"), "exit 0");
-    Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
-
-    ProcessBuilder builder =
-        Programs.command("/bin/sh", "weft", "test")
-            .directory(folder.toFile())
-            .redirectErrorStream(true);
-    builder.command().addAll(List.of(arguments));
-    builder.environment().put("JAVA_HOME", folder.resolve("jdk").toString());
-    builder.environment().merge("PATH", folder.toString(), (path, first) -> first + ":" + path);
-    Process process = builder.start();
-    String text = process.inputReader().readAllAsString();
-    assertThat(process.waitFor()).as(text).isEqualTo(exitCode);
-    return text;
-  }
-
-  private static void script(Path file, String body) throws Exception {
-    Files.createDirectories(file.resolveSibling("."));
-    Files.writeString(file, "#!/bin/sh\n" + body + "\n");
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    return new ScriptedCheckout(folder).withMaven(maven).weftTest(exitCode, arguments);
   }
 }
