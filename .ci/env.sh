@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Settings shared by the CI scripts, which source this file from the repository root.
 
-# 0.6.0: the baseline of the upgrade tests and of the Java API check.
-export RELEASE=97dcd0002
+# 0.7.0: the baseline of the upgrade tests and of the Java API check.
+export RELEASE=666d2e867
 export WEFT_CACHE=${WEFT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/weft}
 export WEFT_RELEASED=$WEFT_CACHE/release-$RELEASE/weft
 export WEFT_QEMU_KERNEL=${WEFT_QEMU_KERNEL:-$WEFT_CACHE/qemu}

@@ -209,7 +209,7 @@ spec:
       tolerations: [{"operator":"Exists"}]
       containers:
         - name: token
-          image: "weft-kubernetes:0.7.0"
+          image: "weft-kubernetes:0.8.0"
           imagePullPolicy: IfNotPresent
           command:
             - sh
@@ -265,7 +265,7 @@ spec:
       tolerations: [{"operator":"Exists"}]
       containers:
         - name: weft
-          image: "weft-kubernetes:0.7.0"
+          image: "weft-kubernetes:0.8.0"
           imagePullPolicy: IfNotPresent
           args:
             - kubernetes

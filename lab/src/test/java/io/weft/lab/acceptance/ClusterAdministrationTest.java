@@ -18,7 +18,10 @@ final class ClusterAdministrationTest {
       Host voter = hosts.host(1);
       Host admin = hosts.host(2);
       Host worker = hosts.host(3);
-      String up = voter.sh("weft up --set maxFeatureLevel=6 2>/run/up.notes").strip();
+      String up =
+          voter
+              .sh("weft up --set maxFeatureLevel=%d 2>/run/up.notes".formatted(FeatureLevel.OLDEST))
+              .strip();
       assertThat(up.lines().filter(line -> line.contains("weft up")))
           .containsExactly(up.lines().toList().getLast());
       admin.sh(up.lines().toList().getLast());
@@ -32,10 +35,11 @@ final class ClusterAdministrationTest {
 
       assertThat(admin.sh("weft status")).contains("will rise to level");
 
-      assertThat(admin.sh("weft restart --hold-level")).contains("held at level 6");
+      String held = "held at level " + FeatureLevel.OLDEST;
+      assertThat(admin.sh("weft restart --hold-level")).contains(held);
       assertThat(voter.sh("weft restart --release-level")).contains("will rise to level");
       until("only the hold is left", () -> voter.sh("weft status").contains("to upgrade: h2)"));
-      assertThat(admin.sh("weft status")).contains("held at level 6");
+      assertThat(admin.sh("weft status")).contains(held);
       admin.sh("weft restart --release-level");
       until(
           "the level rises",

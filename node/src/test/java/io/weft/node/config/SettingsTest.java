@@ -69,7 +69,7 @@ final class SettingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 6", "5, 6", "6, 6"})
+  @CsvSource({"1, 7", "6, 7", "7, 7"})
   void aSavedHoldBelowTheOldestLevelBecomesAHoldAtIt(String saved, int held, @TempDir Path data)
       throws IOException {
     HostFiles files = new HostFiles(data);
@@ -79,7 +79,7 @@ final class SettingsTest {
 
     var flags = new TreeMap<>(Map.of("dataDir", data.toString()));
     assertThat(Settings.load(null, flags).registry().maxFeatureLevel()).isEqualTo(held);
-    flags.put("maxFeatureLevel", "5");
-    assertThatThrownBy(() -> Settings.load(null, flags)).hasMessageContaining("from 6 to 7");
+    flags.put("maxFeatureLevel", "6");
+    assertThatThrownBy(() -> Settings.load(null, flags)).hasMessageContaining("from 7 to 8");
   }
 }

@@ -139,7 +139,7 @@ class UpgradeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void anOlderRegistryRisesToTheOldestLevelWithoutItsAbsentHosts(int level) {
     SimHost voter = world.foundedAt(level).get(1);
     world.commit(1, CreateNetwork.named("kept"));

@@ -13,13 +13,13 @@ public final class FeatureLevel {
   public static final int BASE = 1;
 
   /** The highest level that this build supports. */
-  public static final int SUPPORTED = 7;
+  public static final int SUPPORTED = 8;
 
   /**
    * The level of the last release. An agent links with no peer below it, and proposes no change to
    * a registry below it until the leader has raised that.
    */
-  public static final int OLDEST = 6;
+  public static final int OLDEST = 7;
 
   private FeatureLevel() {}
 
