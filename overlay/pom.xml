@@ -74,32 +74,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- In a checkout that has built 0.3.0, the old generated code would shadow weft-registry's. -->
-    <profile>
-      <id>stale-registry</id>
-      <activation>
-        <file>
-          <exists>${basedir}/target/generated-sources/protobuf/io/weft/overlay/registry</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>stale-registry</id>
-                <phase>initialize</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

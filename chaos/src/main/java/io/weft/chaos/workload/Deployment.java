@@ -328,8 +328,6 @@ final class Deployment {
         null,
         null,
         null,
-        null,
-        null,
         null);
   }
 }

@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Carries a container's connections over from its uplink to the router. They exist after an
- * upgrade, or if the process started first. The host and the peers notice nothing, since the router
- * uses the same outer address.
+ * Carries a container's connections over from its uplink to the router. They exist if the process
+ * started first, or if the uplink appeared while the agent was down. The host and the peers notice
+ * nothing, since the router uses the same outer address.
  */
 final class OpenConnections {
   private static final int TCP_ESTABLISHED = 3;

@@ -3,8 +3,6 @@ package io.weft.hostnet.router;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
-import io.weft.linux.nftables.Table;
-import io.weft.linux.nftables.TableReconciler;
 import io.weft.vxlan.desired.DeviceNames;
 import io.weft.vxlan.kernel.InterfaceAddress;
 import io.weft.vxlan.kernel.Kernel;
@@ -127,7 +125,7 @@ final class Uplink {
    */
   private List<InetAddress> assigned(boolean configured) {
     Map<Boolean, InetAddress> byFamily = new TreeMap<>();
-    Stream.concat(hidden().stream().map(Route::destination), addresses().stream())
+    addresses().stream()
         .filter(own -> bridge.gatewayOf(own.address()).isPresent())
         .forEach(own -> byFamily.putIfAbsent(own.isIpv6(), own.address()));
     Set<Boolean> routed =
@@ -159,11 +157,6 @@ final class Uplink {
     }
     host.change(new KernelChange.SetAlias(port.name(), alias));
     if (docker) {
-      List<Route> hidden = hidden();
-      if (!hidden.isEmpty()) { // 0.6.0 translated inside the container
-        new TableReconciler(inside.nftables(), Table.inet("weft-uplink")).remove();
-        inside.changeAll(hidden.stream().map(KernelChange.RemoveRoute::new).toList());
-      }
       conceal();
       OpenConnections.carryOver(host, inside, client);
       client
@@ -293,11 +286,6 @@ final class Uplink {
 
   private static int metric(boolean ipv6) {
     return ipv6 ? METRIC_IPV6 : METRIC;
-  }
-
-  /** The local routes in which 0.6.0 kept the addresses. */
-  private List<Route> hidden() {
-    return routes(Route.LOCAL_TABLE).filter(route -> route.protocol() == Route.BOOT).toList();
   }
 
   private Stream<Route> routes(int table) {

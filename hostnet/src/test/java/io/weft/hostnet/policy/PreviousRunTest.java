@@ -31,22 +31,20 @@ class PreviousRunTest {
     assertThat(after(plan(0, 5)).isAheadOf(DesiredPolicy.NONE)).isFalse();
   }
 
-  /** 0.6.0 has a kernel set for each selector. */
   @Test
-  void peersAreInheritedFromSharedSetsAndFromThoseOfTheLastRelease() {
+  void peersAreInheritedFromSharedSets() {
     String name = SetNames.family(SetNames.peers(7, "c".repeat(32)), false);
     SetElement peer = SetElement.of(name, new byte[] {10, 32, 0, 2});
-    for (SetElement stored : List.of(peer, SharedSets.stored(peer))) {
-      ModelNftables kernel = new ModelNftables();
-      kernel.commit(
-          Table.bridge(PolicyTables.PLAIN),
-          false,
-          table -> {
-            table.declare(NamedSet.of(stored.set(), Field.source(false)));
-            table.addElements(stored.set(), List.of(stored));
-          });
-      assertThat(new PreviousRun(PreviousRun.read(kernel)).takePeers()).containsExactly(peer);
-    }
+    SetElement stored = SharedSets.stored(peer);
+    ModelNftables kernel = new ModelNftables();
+    kernel.commit(
+        Table.bridge(PolicyTables.PLAIN),
+        false,
+        table -> {
+          table.declare(NamedSet.of(stored.set(), Field.source(false)));
+          table.addElements(stored.set(), List.of(stored));
+        });
+    assertThat(new PreviousRun(PreviousRun.read(kernel)).takePeers()).containsExactly(peer);
   }
 
   private static PreviousRun after(DesiredPolicy applied) {

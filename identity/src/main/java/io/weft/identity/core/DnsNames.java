@@ -29,18 +29,12 @@ final class DnsNames {
   /** The most that DER adds to a name. */
   private static final int FRAMING_BYTES = 3;
 
-  // The limits below feature level 7, where a host and its voter could otherwise disagree.
-  private static final int OLD_MAX_CONTAINER_NAMES = 64;
-  private static final int OLD_MAX_SERVICE_NAMES = 16;
-
   private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?");
   private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12}");
 
   /** Why a certificate lacks a name. */
   enum Omission {
-    FULL(
-        "the certificate is full",
-        "finish any upgrade, or run fewer of the identity's containers on this host"),
+    FULL("the certificate is full", "run fewer of the identity's containers on this host"),
     INVALID(
         "not a DNS label", "use at most 63 characters and no dot, and end with a letter or digit"),
     RESERVED(
@@ -65,32 +59,26 @@ final class DnsNames {
   private final String domain;
   private int bytes;
 
-  /**
-   * Takes the identity's name, its services' names and the containers' names, while they fit.
-   *
-   * @param large whether the cluster has {@code Capability.LARGE_CERTIFICATES}
-   */
+  /** Takes the identity's name, its services' names and the containers' names, while they fit. */
   DnsNames(
       WorkloadIdentity identity,
       Collection<WorkloadIdentity> identities,
       List<Service> services,
       Grant host,
-      List<String> ofContainers,
-      boolean large) {
+      List<String> ofContainers) {
     String network = identity.network();
     domain = "." + network + ".weft";
-    add(identity.name(), true);
+    add(identity.name());
     Set<String> reserved = new HashSet<>();
     identities.stream()
         .filter(i -> i.network().equals(network))
         .forEach(i -> reserved.add(i.name()));
-    int count = 0;
     for (Service service : services.stream().filter(s -> s.network().equals(network)).toList()) {
       reserved.add(service.name());
       // Only if every endpoint with the identity is one of its backends.
       if (service.isBalanced()
           && service.balancing().selector().matches(identity.selector().labels())) {
-        add(service.name(), large || count++ < OLD_MAX_SERVICE_NAMES);
+        add(service.name());
       }
     }
     for (String given : ofContainers) {
@@ -103,7 +91,7 @@ final class DnsNames {
         if (!isContainerId(name)) { // nobody can list an ID in advance
           omitted.put(name, Omission.SCOPE);
         }
-      } else if (add(name, large || containerNames.size() < OLD_MAX_CONTAINER_NAMES)) {
+      } else if (add(name)) {
         containerNames.add(given);
       }
     }
@@ -131,9 +119,9 @@ final class DnsNames {
   }
 
   /** Adds a name, also within the network's domain, and returns whether it fitted. */
-  private boolean add(String name, boolean withinCount) {
+  private boolean add(String name) {
     int size = 2 * (name.length() + FRAMING_BYTES) + domain.length();
-    if (!withinCount || bytes + size > MAX_BYTES) {
+    if (bytes + size > MAX_BYTES) {
       omitted.put(name, Omission.FULL);
       return false;
     }

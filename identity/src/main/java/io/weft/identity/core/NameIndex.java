@@ -1,6 +1,5 @@
 package io.weft.identity.core;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
 import io.weft.overlay.registry.WorkloadIdentity;
@@ -62,7 +61,6 @@ final class NameIndex {
             .sorted(Comparator.comparing(Service::name))
             .toList(),
         registry.grant(host).orElseThrow(),
-        ofContainers,
-        registry.supports(Capability.LARGE_CERTIFICATES));
+        ofContainers);
   }
 }

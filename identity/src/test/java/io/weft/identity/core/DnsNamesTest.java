@@ -19,8 +19,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class DnsNamesTest {
   private static final WorkloadIdentity API = identity("api", "blue");
@@ -29,8 +27,8 @@ class DnsNamesTest {
     return new WorkloadIdentity(name, network, selector("app", name), List.of(), 60_000, null);
   }
 
-  private static DnsNames names(Grant host, List<String> ofContainers, boolean large) {
-    return new DnsNames(API, List.of(API), List.of(), host, ofContainers, large);
+  private static DnsNames names(Grant host, List<String> ofContainers) {
+    return new DnsNames(API, List.of(API), List.of(), host, ofContainers);
   }
 
   /** Each replica has a name, a shared alias and its container's ID. */
@@ -47,41 +45,40 @@ class DnsNamesTest {
     Grant scoped = Grant.worker(new Scope(List.of(), Map.of(), List.of(), List.of("ci-*")));
     List<String> names = List.of("DB", "ci-1", "api", "0123456789ab");
 
-    assertThat(names(Grant.ADMIN, names, true).names).contains("db", "ci-1", "0123456789ab");
-    assertThat(names(Grant.WORKER, names, true).names).containsExactly("api", "api.blue.weft");
-    assertThat(names(scoped, names, true).containerNames).containsExactly("ci-1");
-    assertThat(names(scoped, names, true).omitted).isEqualTo(Map.of("db", Omission.SCOPE));
+    assertThat(names(Grant.ADMIN, names).names).contains("db", "ci-1", "0123456789ab");
+    assertThat(names(Grant.WORKER, names).names).containsExactly("api", "api.blue.weft");
+    assertThat(names(scoped, names).containerNames).containsExactly("ci-1");
+    assertThat(names(scoped, names).omitted).isEqualTo(Map.of("db", Omission.SCOPE));
   }
 
   @Test
   void aNameThatIsNoDnsLabelIsReported() {
     List<String> invalid = List.of("*.example", "ci-\n", "ci.red.weft", "web_", "x".repeat(64));
-    DnsNames dns = names(Grant.ADMIN, invalid, true);
+    DnsNames dns = names(Grant.ADMIN, invalid);
     assertThat(dns.names).containsExactly("api", "api.blue.weft");
     assertThat(dns.omitted).containsOnlyKeys(invalid);
-    assertThat(names(Grant.ADMIN, List.of("web.blue.weft", "web"), true).omitted).isEmpty();
+    assertThat(names(Grant.ADMIN, List.of("web.blue.weft", "web")).omitted).isEmpty();
 
     var odd = identity("api", "blue_");
-    assertThat(new DnsNames(odd, List.of(odd), List.of(), Grant.ADMIN, List.of(), true).omitted)
+    assertThat(new DnsNames(odd, List.of(odd), List.of(), Grant.ADMIN, List.of()).omitted)
         .isEqualTo(Map.of("api.blue_.weft", Omission.INVALID));
   }
 
   @Test
   void threeHundredReplicasKeepEveryName() {
-    DnsNames dns = names(Grant.ADMIN, replicas(300), true);
+    DnsNames dns = names(Grant.ADMIN, replicas(300));
     assertThat(dns.names).containsAll(replicas(300)).contains("shop-web-300.blue.weft");
     assertThat(dns.omitted).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"1000, true", "100, false"})
-  void aFullCertificateKeepsSharedNamesAndReportsTheRest(int count, boolean large) {
-    DnsNames host = names(Grant.ADMIN, replicas(count), large);
+  @Test
+  void aFullCertificateKeepsSharedNamesAndReportsTheRest() {
+    List<String> all = replicas(1_000);
+    DnsNames host = names(Grant.ADMIN, all);
     assertThat(host.names).contains("web").doesNotContain("000000000001");
     assertThat(host.omitted.values()).containsOnly(Omission.FULL);
-    assertThat(replicas(count)).allMatch(n -> host.names.contains(n) ^ host.omitted.containsKey(n));
-    assertThat(large || host.containerNames.size() == 64).as("what 0.6.0 signs").isTrue();
-    assertThat(names(Grant.ADMIN, host.containerNames, large).names)
+    assertThat(all).allMatch(n -> host.names.contains(n) ^ host.omitted.containsKey(n));
+    assertThat(names(Grant.ADMIN, host.containerNames).names)
         .as("the voter's")
         .isEqualTo(host.names);
   }
@@ -90,18 +87,16 @@ class DnsNamesTest {
   void aFullCertificateFitsJavasHandshake() {
     Instant now = Instant.now();
     WorkloadCa ca = new WorkloadCa(ClusterCa.create("test", now));
-    var names = names(Grant.ADMIN, replicas(1_000), true).names;
+    var names = names(Grant.ADMIN, replicas(1_000)).names;
     assertThat(ca.issue(API, KeyPairs.generate().getPublic(), names, now).size())
         .isLessThan(32_768 - 4 * ca.certificate().size());
   }
 
   @Test
-  void servicesBeyondTheOldLimitAreReportedUntilTheUpgradeEnds() {
+  void manyServicesKeepTheirNames() {
     List<Service> services =
         IntStream.range(0, 17).mapToObj(i -> service("s" + i, "blue", API.selector())).toList();
-    assertThat(new DnsNames(API, List.of(), services, Grant.ADMIN, List.of(), false).omitted)
-        .isEqualTo(Map.of("s16", Omission.FULL));
-    assertThat(new DnsNames(API, List.of(), services, Grant.ADMIN, List.of(), true).names)
+    assertThat(new DnsNames(API, List.of(), services, Grant.ADMIN, List.of()).names)
         .contains("s16");
   }
 
@@ -115,7 +110,7 @@ class DnsNamesTest {
     var identities = List.of(API, identity("pay", "blue"));
     var ofContainers = List.of("api-1", "db", "pay", "shop");
 
-    DnsNames dns = new DnsNames(API, identities, services, Grant.ADMIN, ofContainers, true);
+    DnsNames dns = new DnsNames(API, identities, services, Grant.ADMIN, ofContainers);
     assertThat(dns.names)
         .as("a container's name is not that of another service or identity")
         .containsExactlyInAnyOrder(

@@ -181,7 +181,7 @@ public final class ConfigLoader {
           ConfigKey key = byVariable.get(name);
           if (key != null) {
             set(key, key.itemsOf(value), new Origin.Variable(name));
-          } else if (inSection(name) && !name.equals("WEFT_ESP_ALWAYS_UDP")) { // 0.6.0 had it
+          } else if (inSection(name)) {
             errors.add(
                 new ConfigError(
                     new Origin.Variable(name),

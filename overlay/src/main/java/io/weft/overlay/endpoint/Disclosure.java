@@ -7,7 +7,6 @@ import io.weft.overlay.records.PublicLabels;
 import io.weft.overlay.records.PublishedPort;
 import io.weft.overlay.records.RecordLimits;
 import io.weft.overlay.records.WeftLabels;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.PolicyIndex;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
@@ -31,10 +30,7 @@ final class Disclosure {
   private record Withheld(Map<String, String> labels, String version) {}
 
   private record Selectors(
-      PolicyIndex policies,
-      List<Service> services,
-      Map<String, WorkloadIdentity> identities,
-      boolean fetchesDiscovery) {}
+      PolicyIndex policies, List<Service> services, Map<String, WorkloadIdentity> identities) {}
 
   private final EndpointHost host;
   private final Map<String, Withheld> withheld = new TreeMap<>();
@@ -62,11 +58,7 @@ final class Disclosure {
 
   private Selectors current() {
     RegistryView registry = host.registry();
-    return new Selectors(
-        host.policies(),
-        registry.services(),
-        registry.identities(),
-        registry.supports(Capability.PRIVATE_DISCOVERY));
+    return new Selectors(host.policies(), registry.services(), registry.identities());
   }
 
   /** Takes the current selectors, and returns whether they have changed. */
@@ -129,10 +121,7 @@ final class Disclosure {
         uses.stream().filter(use -> use.network().equals(endpoint.networkName())).toList();
     labels.putAll(MetadataBudget.required(all, host.policies().in(endpoint.networkName()), own));
     Map<String, String> discovery = Maps.filterKeys(all, LabelGroup::isDiscovery);
-    if (!host.registry().supports(Capability.PRIVATE_DISCOVERY)) {
-      // A host of 0.6.0 that serves discovery can fetch neither them nor what its constraints test.
-      labels.putAll(discovery.isEmpty() ? discovery : all);
-    } else if (!discovery.isEmpty()) {
+    if (!discovery.isEmpty()) {
       // Not a digest, against which other hosts could test their guesses of a password.
       Withheld last =
           withheld.compute(

@@ -60,7 +60,6 @@ public final class RecordCodec {
         .setVtep(ByteString.copyFrom(h.vtep().getAddress()))
         .setEspPort(h.espPort())
         .setDriver(h.driver().text())
-        .setAlwaysUdp(true)
         .setInnerMtu(h.innerMtu())
         .setRegistryRole(h.registryRole())
         .setRegistryIndex(h.registryIndex())

@@ -29,6 +29,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -137,6 +138,11 @@ final class HostWorld {
         new TokenCommands.CreateToken(
             token.id(), Blob.of(token.secretHash()), clock.wallMillis() + 600_000, 1, grant));
     return seen(number, admit(number, ask(number, 1, token)));
+  }
+
+  /** Adds an ephemeral worker, the only kind of host that may return after a leave or a removal. */
+  SimHost joinedAsEphemeral(int number) {
+    return joinedAs(number, Grant.WORKER.withEphemeralMillis(Duration.ofDays(30).toMillis()));
   }
 
   /** As {@link #joined}, at an address of another's choice. */

@@ -7,10 +7,10 @@ import io.weft.overlay.agent.control.Placement;
 import io.weft.overlay.agent.state.RegistryReplica;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.registry.Grant;
+import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.cluster.ClusterCommands;
-import io.weft.overlay.registry.hosts.HostCommands;
+import io.weft.overlay.registry.leases.LeaseCommands;
 import io.weft.overlay.registry.networks.NetworkCommands;
-import io.weft.overlay.registry.state.FeatureLevel;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,12 +122,13 @@ class InstanceTest {
 
   @Test
   void anUndetectedRestoreGivesUpWhatItAllocatedFromALostBlock() {
-    world.featureLevel = FeatureLevel.OLDEST; // at which a host that has left may register again
     SimHost host = secondHost();
     host.crash();
     host.saved = LocalState.NONE;
-    world.submit(1, new HostCommands.ReleaseHost(host.id));
-    world.submit(1, new HostCommands.RegisterHost(host.id, "host-2"));
+    // The host returned its block after the disk's snapshot was taken.
+    Lease lease = world.get(1).registry().leases().getFirst();
+    world.submit(
+        1, new LeaseCommands.ReturnRange(host.id, lease.networkId(), lease.block(), lease.fence()));
     for (int i = 0; i <= RegistryReplica.MAX_KEPT_ENTRIES; i++) {
       world.submit(1, new ClusterCommands.Barrier()); // so that it catches up by snapshot
     }

@@ -26,7 +26,6 @@ import io.weft.overlay.registry.cluster.RecoveryEpoch;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.registry.networks.NetworkCommands.CreateNetwork;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.ClusterCa;
 import java.nio.ByteBuffer;
@@ -262,8 +261,7 @@ class RecoveryTest {
 
   /** By the backup a block is 3's, which was removed since; now 1 has it. */
   private Backup beforeABlockWentOn() {
-    world.featureLevel = FeatureLevel.OLDEST; // at which a removed host may return
-    world.grown(3);
+    world.grown(2).joinedAsEphemeral(3);
     world.submit(1, CreateNetwork.named("blue"));
     world.until("it is known", () -> world.get(3).registry().network("blue").isPresent());
     LocalEndpoint three = world.attached(3, "blue");
@@ -323,8 +321,7 @@ class RecoveryTest {
   /** By the restored registry it is removed, and nobody has its block. */
   @Test
   void hostThatRejoinedAfterTheBackupKeepsItsEndpoints_INV_IPAM_1() throws Exception {
-    world.featureLevel = FeatureLevel.OLDEST; // at which a removed host may return
-    world.grown(3);
+    world.grown(2).joinedAsEphemeral(3);
     world.submit(1, CreateNetwork.named("blue"));
     world.get(3).crash();
     world.until("it is found dead", () -> isFailed(3));

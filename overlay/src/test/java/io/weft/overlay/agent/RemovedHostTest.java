@@ -10,7 +10,6 @@ import io.weft.overlay.registry.Lease;
 import io.weft.overlay.registry.LeaseState;
 import io.weft.overlay.registry.VoterPolicy;
 import io.weft.overlay.registry.networks.NetworkCommands;
-import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.security.identity.NodeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,9 +46,9 @@ class RemovedHostTest {
     return world.get(1).registry().leases();
   }
 
-  /** Three voters, of whom the third has an endpoint and then fails. */
+  /** Three hosts, of which the third is ephemeral and has an endpoint. */
   private void thirdHasFailed() {
-    world.grown(3);
+    world.grown(2).joinedAsEphemeral(3);
     world.submit(1, NetworkCommands.CreateNetwork.named("blue"));
     world.until("it is known", () -> world.get(3).registry().network("blue").isPresent());
     world.attached(3, "blue");
@@ -58,7 +57,6 @@ class RemovedHostTest {
   @Test
   void onlyAnAbsentHostIsRemovedAndItRegainsItsAddressWithAHigherFence() {
     world = new HostWorld(51, directory);
-    world.featureLevel = FeatureLevel.OLDEST; // at which every removed host may return
     thirdHasFailed();
     assertThat(removing(1, 3).refusal().message()).contains("is alive", "weft leave");
     assertThat(removing(1, 1).refusal().message()).contains("is the local host");
@@ -68,7 +66,6 @@ class RemovedHostTest {
     world.until("it is found dead", () -> stateOf(3) == MemberState.FAILED);
     removing(1, 3).granted();
     assertThat(leases()).extracting(Lease::state).containsExactly(LeaseState.FENCED);
-    assertThat(world.get(1).registry().wantedVoters()).doesNotContain(world.get(3).id);
     world.until("it is given up", () -> stateOf(3) == MemberState.LEFT);
     assertThat(world.get(1).core().liveEndpoints()).doesNotContainKey(world.get(3).id);
     assertThat(world.get(3).core().localEndpoints()).as("it knows of nothing").hasSize(1);
@@ -92,9 +89,17 @@ class RemovedHostTest {
   }
 
   @Test
+  void aRemovedVoterLosesItsVote() {
+    world = new HostWorld(51, directory);
+    world.grown(3).network.cut(3);
+    world.until("it is found dead", () -> stateOf(3) == MemberState.FAILED);
+    removing(1, 3).granted();
+    assertThat(world.get(1).registry().wantedVoters()).doesNotContain(world.get(3).id);
+  }
+
+  @Test
   void whoseBlockWentToAnotherGivesItsEndpointsUpWhenItComesBack_INV_IPAM_1() {
     world = new HostWorld(52, directory);
-    world.featureLevel = FeatureLevel.OLDEST; // at which every removed host may return
     thirdHasFailed();
     var lost = world.get(3).core().localEndpoints().getFirst();
     world.get(3).crash();

@@ -215,10 +215,8 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void a_host_of_the_last_release_that_asked_for_udp_still_starts() {
-    assertThat(
-            good("esp: {alwaysUdp: true}", Map.of("WEFT_ESP_ALWAYS_UDP", "true"), Map.of())
-                .config())
+  void settings_that_an_earlier_release_saved_are_ignored() {
+    assertThat(good("esp: {alwaysUdp: true}\nownedTables: policy", Map.of(), Map.of()).config())
         .isEqualTo(ConfigLoader.defaults());
   }
 

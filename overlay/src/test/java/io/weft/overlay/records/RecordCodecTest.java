@@ -2,7 +2,6 @@ package io.weft.overlay.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.weft.linux.ip.MacAddress;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
@@ -39,14 +38,6 @@ class RecordCodecTest {
             12,
             new HostRecord.HeldKeys(new TreeSet<>(List.of(1, 2)), 1));
     assertThat(RecordCodec.host(RecordCodec.encode(host))).isEqualTo(new Parsed.Valid<>(host));
-  }
-
-  @Test
-  void host_record_asks_the_last_release_for_esp_in_udp() throws Exception {
-    var host =
-        new HostRecord(IP, 7942, DriverKind.KERNEL, 1400, "", 0, HostRecord.HeldKeys.UNKNOWN);
-    assertThat(UnknownFieldSet.parseFrom(RecordCodec.encode(host)).getField(9).getVarintList())
-        .containsExactly(1L);
   }
 
   @Test

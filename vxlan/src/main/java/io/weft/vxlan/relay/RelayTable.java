@@ -50,10 +50,9 @@ public final class RelayTable {
     for (RelayEntry entry : desired.relays()) {
       Policer policer = entry.limit().map(limit -> policer(limit, inherited)).orElse(null);
       Row row = new Row(entry, encode(arena, entry.from()), encode(arena, entry.to()), policer);
-      // Two hosts of 0.6.0 set the top bit of their SPIs on a detour.
-      IntStream.of(entry.spi(), entry.spi() | Integer.MIN_VALUE)
-          .filter(spi -> spi != 0 && !own.test(spi))
-          .forEach(spi -> bySpi.computeIfAbsent(spi, _ -> new ArrayList<>()).add(row));
+      if (entry.spi() != 0 && !own.test(entry.spi())) {
+        bySpi.computeIfAbsent(entry.spi(), _ -> new ArrayList<>()).add(row);
+      }
     }
     spis = bySpi.keySet().stream().mapToInt(Integer::intValue).toArray();
     rows = bySpi.values().stream().map(list -> list.toArray(NO_ROWS)).toArray(Row[][]::new);
@@ -75,7 +74,7 @@ public final class RelayTable {
         : MemorySegment.NULL;
   }
 
-  /** The SPIs that it forwards, as they appear on the wire. */
+  /** The SPIs that it forwards. */
   public List<Integer> spis() {
     return IntStream.of(spis).boxed().toList();
   }

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source the sender's underlay address
  * @param destination the receiver's underlay address
- * @param encapsulation the ports for ESP in UDP; null for an SA that has none, such as one
- *     inherited from 0.6.0
+ * @param encapsulation the ports for ESP in UDP; null for an SA that has none
  * @param replayDrops packets dropped as replayed
  * @param authDrops packets dropped for an invalid ICV, which with ESN includes those behind the
  *     window

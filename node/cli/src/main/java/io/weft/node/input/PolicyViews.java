@@ -69,8 +69,6 @@ public final class PolicyViews {
               null,
               null,
               null,
-              null,
-              policy.restrictDns() ? true : null,
               null)
           .withAudit(policy.audit());
     }
@@ -91,8 +89,6 @@ public final class PolicyViews {
                 : null,
             (!selects || policy.directions().containsKey(PolicyDirection.INGRESS)) ? null : true,
             policy.reject() ? true : null,
-            policy.filterPublished() ? true : null,
-            policy.restrictDns() ? true : null,
             policy.tests().isEmpty()
                 ? null
                 : policy.tests().stream()
@@ -131,21 +127,6 @@ public final class PolicyViews {
    * @throws ApiException of kind USAGE that says what does not fit
    */
   public static Policy policy(PolicyView request) {
-    if (Boolean.FALSE.equals(request.filterPublished())) {
-      throw new ApiException(ErrorKind.USAGE, Policy.ALWAYS_FILTERED);
-    }
-    if (Boolean.FALSE.equals(request.restrictDns())) {
-      throw new ApiException(ErrorKind.USAGE, Policy.ALWAYS_RESTRICTED);
-    }
-    Policy policy = withoutDns(request);
-    boolean restrictDns = Objects.requireNonNullElse(request.restrictDns(), false);
-    if (restrictDns && !policy.directions().containsKey(PolicyDirection.EGRESS)) {
-      throw new ApiException(ErrorKind.USAGE, Policy.DNS_NEEDS_EGRESS);
-    }
-    return policy.withRestrictDns(restrictDns);
-  }
-
-  private static Policy withoutDns(PolicyView request) {
     boolean audit = Objects.requireNonNullElse(request.audit(), false);
     boolean egressOnly = Objects.requireNonNullElse(request.egressOnly(), false);
     if (egressOnly && (request.egress() == null || !List.of().equals(request.allow()))) {
@@ -154,10 +135,6 @@ public final class PolicyViews {
     boolean reject = Objects.requireNonNullElse(request.reject(), false);
     if (reject && request.egress() == null) {
       throw new ApiException(ErrorKind.USAGE, Policy.REJECT_NEEDS_EGRESS);
-    }
-    boolean filterPublished = Objects.requireNonNullElse(request.filterPublished(), false);
-    if (filterPublished && (egressOnly || request.spec() != null)) {
-      throw new ApiException(ErrorKind.USAGE, Policy.FILTER_NEEDS_INGRESS);
     }
     if (request.spec() != null) {
       if (request.egress() != null || request.tests() != null) {
@@ -199,7 +176,7 @@ public final class PolicyViews {
         false,
         audit,
         reject,
-        filterPublished && !testsOnly,
+        false,
         false,
         tests);
   }

@@ -96,8 +96,6 @@ class JsonTest {
             null,
             null,
             null,
-            null,
-            null,
             null);
     assertThat(Json.exactRequest(Json.bytes(policy), PolicyView.class)).isEqualTo(policy);
   }

@@ -9,8 +9,10 @@ import io.weft.node.api.view.PolicyRuleView;
 import io.weft.node.api.view.PolicyView;
 import io.weft.overlay.format.NetworkPolicyWriter;
 import io.weft.overlay.format.PolicyWriter;
+import io.weft.overlay.format.Resource;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.codec.EncodedPolicy;
+import io.weft.overlay.registry.codec.PolicyCodec;
 import io.weft.overlay.registry.policies.PolicyCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -207,42 +209,26 @@ egress:
   }
 
   @Test
-  void restrictDnsIsStoredInBothFormatsAndNeedsEgress() {
-    String own = "name: job\nnetwork: blue\nselect: {}\nrestrictDns: true\n";
-    String kubernetes =
-        """
-        apiVersion: networking.k8s.io/v1
-        kind: NetworkPolicy
-        metadata: {name: job, annotations: {weft/restrict-dns: "true", weft/audit: "true"}}
-        """;
-    for (String text : List.of(own + "egress: []", kubernetes + "spec: {policyTypes: [Egress]}")) {
-      PolicyView view = parse(text);
-      Policy policy = EncodedPolicy.of(PolicyViews.policy(view)).policy();
-      assertThat(policy.restrictDns()).isTrue();
-      assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level()).isEqualTo(6);
-      assertThat(
-              parse(
-                  policy.kubernetes()
-                      ? NetworkPolicyWriter.write(policy)
-                      : PolicyWriter.write(policy)))
-          .isEqualTo(view);
-    }
-    for (String text : List.of(own, kubernetes)) {
-      assertThatThrownBy(() -> parse(text)).hasMessageContaining(Policy.DNS_NEEDS_EGRESS);
-    }
-  }
+  void theFlagsOfAnEarlierReleaseStayInTheRegistryAndShowNowhere() throws Exception {
+    String text = "name: job\nnetwork: blue\nselect: {}\nallow: []\negress: []\n";
+    PolicyView view = parse(text);
+    Policy plain = PolicyViews.policy(view);
+    var stored =
+        PolicyCodec.encode(plain).toBuilder()
+            .setFilterPublished(true)
+            .setRestrictDns(true)
+            .build()
+            .toByteString();
+    EncodedPolicy read = EncodedPolicy.read(stored);
 
-  @Test
-  void filterPublishedIsStoredAndNeedsIngressRules() {
-    String head = "name: db\nnetwork: blue\nselect: {}\nfilterPublished: true\n";
-    PolicyView view = parse(head);
-    Policy policy = PolicyViews.policy(view);
-    assertThat(policy.withAudit(true).filterPublished()).isTrue();
-    assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level()).isEqualTo(6);
-    assertThat(parse(PolicyWriter.write(EncodedPolicy.of(policy).policy()))).isEqualTo(view);
-    assertThat(parse(Json.line(view))).isEqualTo(view);
-    assertThatThrownBy(() -> parse(head + "egress: []"))
-        .hasMessageContaining(Policy.FILTER_NEEDS_INGRESS);
+    assertThat(read.bytes()).as("what the state hash covers").isEqualTo(stored);
+    assertThat(new PolicyCommands.ApplyPolicy(read.policy()).requirement().level()).isEqualTo(6);
+    assertThat(PolicyViews.view(read.policy())).isEqualTo(view);
+    assertThat(parse(PolicyWriter.write(read.policy()))).isEqualTo(view);
+    assertThat(new Resource.OfPolicy(read.policy())).isEqualTo(new Resource.OfPolicy(plain));
+    for (String key : List.of("filterPublished", "restrictDns")) {
+      assertThatThrownBy(() -> parse(text + key + ": true")).hasMessageContaining(key);
+    }
   }
 
   @Test

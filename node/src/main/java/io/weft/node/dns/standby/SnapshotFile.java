@@ -20,7 +20,6 @@ import java.util.Optional;
  */
 public record SnapshotFile(Path socket) {
   private static final String FORMAT = "weft-dns-2";
-  private static final String UNTAGGED_FORMAT = "weft-dns-1";
 
   Path path() {
     return Path.of(socket + ".dns");
@@ -55,12 +54,10 @@ public record SnapshotFile(Path socket) {
     var in = CodedInputStream.newInstance(Files.readAllBytes(path()));
     try {
       String _ = in.readString();
-      return Snapshot.decode(
-          switch (in.readString()) {
-            case FORMAT -> Saved.State.parseFrom(in.readByteBuffer());
-            case UNTAGGED_FORMAT -> UntaggedMessage.read(in, Saved.State.newBuilder()).build();
-            default -> throw new IOException(path() + " has another release's format");
-          });
+      if (!in.readString().equals(FORMAT)) {
+        throw new IOException(path() + " has another release's format");
+      }
+      return Snapshot.decode(Saved.State.parseFrom(in.readByteBuffer()));
     } catch (MalformedRegistryException | RuntimeException e) {
       throw new IOException(path() + " is damaged: " + e.getMessage(), e);
     }

@@ -23,7 +23,6 @@ import io.weft.overlay.input.InputText;
 import io.weft.overlay.policy.PolicyEvaluator;
 import io.weft.overlay.policy.Reach;
 import io.weft.overlay.records.EndpointRecord;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.CommandResult;
 import io.weft.overlay.registry.Policy;
 import io.weft.overlay.registry.PolicyIndex;
@@ -55,8 +54,6 @@ public final class PolicyResource {
    */
   private volatile PolicyIndex latest = PolicyIndex.EMPTY;
 
-  private volatile int featureLevel;
-
   public PolicyResource(CoreClient calls, PolicyEnforcer enforcer) {
     this.enforcer = enforcer;
     this.calls = calls;
@@ -65,7 +62,6 @@ public final class PolicyResource {
   /** Follows the core's state. Call it on the control thread after each step. */
   public void observe(PolicyQueries core) {
     latest = core.policies();
-    featureLevel = core.registry().featureLevel();
   }
 
   public PolicyContext context() {
@@ -283,7 +279,7 @@ public final class PolicyResource {
    * knows of no test therefore lets the registry confirm that there is none.
    */
   private CompletableFuture<CommandResult.Answer> apply(List<Policy> policies) {
-    if (tests().concern(policies) || !Capability.POLICY_TESTS.availableAt(featureLevel)) {
+    if (tests().concern(policies)) {
       return testAndApply(policies);
     }
     return calls

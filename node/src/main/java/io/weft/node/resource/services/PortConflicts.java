@@ -14,7 +14,6 @@ import io.weft.overlay.agent.access.RpcTopic;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.ServiceQueries;
 import io.weft.overlay.agent.rpc.RpcController;
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.RegistryView;
 import io.weft.overlay.registry.Service;
@@ -86,10 +85,9 @@ public record PortConflicts(CoreClient calls) {
       return;
     }
     NodeId self = calls.self().id();
-    boolean askPeers = calls.registry(registry -> registry.supports(Capability.PORT_USE));
     Set<NodeId> alive =
         calls.members().stream()
-            .filter(member -> askPeers && member.state() == MemberState.ALIVE)
+            .filter(member -> member.state() == MemberState.ALIVE)
             .map(member -> member.id())
             .collect(Collectors.toSet());
     TreeMultimap<String, String> conflicts = TreeMultimap.create();

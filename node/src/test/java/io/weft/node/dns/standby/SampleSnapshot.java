@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A snapshot with every field set. Release 0.6.0 saved it as the resource {@code 0.6.0.dns}. */
+/** A snapshot with every field set. Release 0.7.0 saved it as the resource {@code 0.7.0.dns}. */
 final class SampleSnapshot {
   private static final NodeId SELF = new NodeId("a".repeat(64));
   private static final NodeId PEER = new NodeId("b".repeat(64));
@@ -85,7 +85,10 @@ final class SampleSnapshot {
         Map.of(
             "/ns/job",
             new EngineSandbox(
-                List.of(attachment), List.of(InetAddress.ofLiteral("fd00::53")), true)));
+                List.of(attachment),
+                List.of(InetAddress.ofLiteral("fd00::53")),
+                true,
+                List.of(InetAddress.ofLiteral("10.89.0.1")))));
   }
 
   private static EgressRules rules() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotFileTest {
   private static final Path RELEASED =
-      Path.of("src/test/resources/io/weft/node/dns/standby/0.6.0.dns");
+      Path.of("src/test/resources/io/weft/node/dns/standby/0.7.0.dns");
 
   private final SnapshotFile file;
 
@@ -70,7 +70,7 @@ class SnapshotFileTest {
   }
 
   @Test
-  void theLastReleaseFindsTheTokenAndAFormatThatItIgnores() throws IOException {
+  void theLastReleaseFindsTheTokenAndItsOwnFormat() throws IOException {
     file.write("token", SampleSnapshot.create());
     assertThat(Files.readString(file.path(), StandardCharsets.ISO_8859_1))
         .startsWith("\005token\012weft-dns-2");

@@ -24,9 +24,6 @@ public final class NetworkPolicyReader {
   /** The annotation that selects audit mode. */
   static final String AUDIT = "weft/audit";
 
-  /** The annotation for {@link Policy#restrictDns}. */
-  static final String RESTRICT_DNS = "weft/restrict-dns";
-
   private static final String KIND = "NetworkPolicy";
   private static final List<String> VERSIONS =
       List.of("networking.k8s.io/v1", "extensions/v1beta1");
@@ -124,23 +121,13 @@ public final class NetworkPolicyReader {
     } else if (egress.isEmpty()) {
       directions.remove(PolicyDirection.EGRESS);
     }
-    boolean restrictDns = annotation(metadata, RESTRICT_DNS).isPresent();
-    if (annotation(metadata, RESTRICT_DNS)
-        .filter(value -> !flag(value, RESTRICT_DNS))
-        .isPresent()) {
-      throw new InputException(node.line(), Policy.ALWAYS_RESTRICTED);
-    }
-    if (restrictDns && !directions.containsKey(PolicyDirection.EGRESS)) {
-      throw new InputException(node.line(), Policy.DNS_NEEDS_EGRESS);
-    }
     return new Policy(
-            Fields.text(metadata.require("name")),
-            network != null ? network : namespace(metadata).orElse("default"),
-            spec.get("podSelector").map(NetworkPolicyReader::selector).orElse(LabelSelector.ALL),
-            directions,
-            true,
-            annotation(metadata, AUDIT).map(NetworkPolicyReader::audit).orElse(false))
-        .withRestrictDns(restrictDns);
+        Fields.text(metadata.require("name")),
+        network != null ? network : namespace(metadata).orElse("default"),
+        spec.get("podSelector").map(NetworkPolicyReader::selector).orElse(LabelSelector.ALL),
+        directions,
+        true,
+        annotation(metadata, AUDIT).map(NetworkPolicyReader::audit).orElse(false));
   }
 
   private static Optional<YamlNode> annotation(Fields metadata, String key) {
@@ -152,14 +139,10 @@ public final class NetworkPolicyReader {
 
   /** Reads the value that turns audit mode on or off. */
   private static boolean audit(YamlNode node) {
-    return flag(node, "audit");
-  }
-
-  private static boolean flag(YamlNode node, String key) {
     return switch (Fields.text(node)) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw new InputException(node.line(), key + " must be true or false");
+      default -> throw new InputException(node.line(), "audit must be true or false");
     };
   }
 

@@ -52,14 +52,7 @@ public final class NetworkPolicyWriter {
   }
 
   private static String annotations(Policy policy) {
-    List<String> set = new ArrayList<>();
-    if (policy.audit()) {
-      set.add(NetworkPolicyReader.AUDIT + ": \"true\"");
-    }
-    if (policy.restrictDns()) {
-      set.add(NetworkPolicyReader.RESTRICT_DNS + ": \"true\"");
-    }
-    return set.isEmpty() ? "" : ", annotations: {" + String.join(", ", set) + "}";
+    return policy.audit() ? ", annotations: {" + NetworkPolicyReader.AUDIT + ": \"true\"}" : "";
   }
 
   private static void addRule(List<String> lines, PolicyDirection direction, Policy.Rule rule) {

@@ -117,8 +117,6 @@ public final class PolicyFile {
     boolean audit = false;
     List<Assertion> tests = List.of();
     YamlNode.Entry reject = null;
-    YamlNode.Entry restrictDns = null;
-    YamlNode.Entry filterPublished = null;
     for (YamlNode.Entry entry :
         expect(root, Mapping.class, "a policy has the keys " + KEYS).entries()) {
       switch (entry.key()) {
@@ -126,8 +124,6 @@ public final class PolicyFile {
         case "network" -> network = value(entry, "network: blue").text();
         case "audit" -> audit = isTrue(entry);
         case "reject" -> reject = isTrue(entry) ? entry : null;
-        case "filterPublished" -> filterPublished = requireTrue(entry, Policy.ALWAYS_FILTERED);
-        case "restrictDns" -> restrictDns = requireTrue(entry, Policy.ALWAYS_RESTRICTED);
         case "tests" -> tests = AssertionFormat.read(entry.value());
         case "select" -> select = selector(entry.key(), entry.value());
         case "allow" ->
@@ -158,9 +154,6 @@ public final class PolicyFile {
           egressOnly.line(),
           "'egressOnly' can only be true, with 'egress' and an empty 'allow'; remove it");
     }
-    if (restrictDns != null && egress == null) {
-      throw new InputException(restrictDns.line(), Policy.DNS_NEEDS_EGRESS);
-    }
     if (reject != null && egress == null) {
       throw new InputException(reject.line(), Policy.REJECT_NEEDS_EGRESS);
     }
@@ -168,8 +161,6 @@ public final class PolicyFile {
     boolean testsOnly = !tests.isEmpty() && select == null && allow == null && egress == null;
     if (!testsOnly && (egress == null || (allow != null && egressOnly == null))) {
       directions.put(PolicyDirection.INGRESS, ingress);
-    } else if (filterPublished != null) {
-      throw new InputException(filterPublished.line(), Policy.FILTER_NEEDS_INGRESS);
     }
     if (egress != null) {
       directions.put(PolicyDirection.EGRESS, egress);
@@ -182,16 +173,9 @@ public final class PolicyFile {
         false,
         audit,
         reject != null,
-        filterPublished != null,
-        restrictDns != null,
+        false,
+        false,
         tests);
-  }
-
-  private static YamlNode.Entry requireTrue(YamlNode.Entry entry, String otherwise) {
-    if (!isTrue(entry)) {
-      throw new InputException(entry.line(), otherwise);
-    }
-    return entry;
   }
 
   private static boolean isTrue(YamlNode.Entry entry) {
@@ -233,7 +217,9 @@ public final class PolicyFile {
               null, parse(value(peers, "cidr: 10.32.9.0/24"), IpPrefix::parseSubnet), ports));
     }
     if (peers.key().equals("host")) { // as in the API's JSON
-      var _ = requireTrue(peers, "'host' can only be true; remove it");
+      if (!isTrue(peers)) {
+        throw new InputException(peers.line(), "'host' can only be true; remove it");
+      }
       return List.of(Policy.Rule.ofHost(ports));
     }
     // A list of maps is a NetworkPolicy's peers, whose keys must not pass for labels.

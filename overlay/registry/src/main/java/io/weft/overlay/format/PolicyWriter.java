@@ -48,12 +48,6 @@ public final class PolicyWriter {
     if (policy.reject()) {
       lines.add("reject: true");
     }
-    if (policy.restrictDns()) {
-      lines.add("restrictDns: true");
-    }
-    if (policy.filterPublished()) {
-      lines.add("filterPublished: true");
-    }
     if (!policy.directions().isEmpty()) {
       lines.add("select: " + selector(policy.select()));
     }

@@ -74,6 +74,10 @@ public sealed interface Resource {
 
   /** A policy in either format. */
   record OfPolicy(Policy policy) implements Resource {
+    public OfPolicy {
+      policy = policy.migrated();
+    }
+
     @Override
     public ResourceId id() {
       return ResourceId.of(policy);

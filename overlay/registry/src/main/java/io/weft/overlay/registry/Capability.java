@@ -55,11 +55,8 @@ public enum Capability {
   HIDDEN_ADDRESSES(6, "docker-interfaces 'hidden'"),
   DOCKER_ROUTER(7, "the Docker router"),
   RESTORED_NETWORKS(7, "leasing in a network that a restore just created"),
-  PORT_USE(7, "asking hosts about their ports"),
   HOST_RULES(7, "a rule for the host"),
   POLICY_TESTS(7, "'tests' in a policy"),
-  PRIVATE_DISCOVERY(7, "fetching discovery labels"),
-  LARGE_CERTIFICATES(7, "a workload certificate with many names"),
   FINAL_DEPARTURES(7, "banning a departed host"),
   HOST_REPLACEMENT(7, "replacing a host");
 

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param audit whether it only reports what it would deny, and neither isolates nor allows
  * @param reject whether its endpoints' denied outbound connections fail at once, instead of timing
  *     out
- * @param filterPublished makes hosts of 0.6.0 filter published ports, as later ones always do
- * @param restrictDns makes hosts of 0.6.0 close DNS, likewise
+ * @param filterPublished has no effect, and no input sets it. A policy that an earlier release
+ *     stored keeps it, because every replica must compute the same state hash
+ * @param restrictDns likewise
  * @param tests what the network's policies must allow and deny. A policy may have nothing else
  */
 public record Policy(
@@ -47,26 +48,14 @@ public record Policy(
   public static final String REJECT_NEEDS_EGRESS =
       "'reject' applies only to outbound connections; add 'egress', or remove it";
 
-  public static final String FILTER_NEEDS_INGRESS =
-      "'filterPublished' applies only to incoming connections in Weft's own format; add 'allow', or remove it";
-
-  public static final String DNS_NEEDS_EGRESS =
-      "only a policy that isolates egress can restrict DNS; add 'egress: []', or Egress to 'policyTypes'";
-
   public static final String ONE_DESTINATION =
       "a rule has only one of 'to', 'cidr' and 'domain': split it into several rules";
-  public static final String ALWAYS_FILTERED =
-      "ingress rules always cover published ports; remove 'filterPublished', and allow a port with a rule like {ports: [tcp/80]}";
-  public static final String ALWAYS_RESTRICTED =
-      "egress rules always cover DNS; remove the setting, and open all names with a rule like {ports: [udp/53]}";
 
   public Policy {
     tests = List.copyOf(tests);
-    if (restrictDns && !directions.containsKey(PolicyDirection.EGRESS)) {
-      throw new IllegalArgumentException(DNS_NEEDS_EGRESS);
-    }
-    if (filterPublished && (kubernetes || !directions.containsKey(PolicyDirection.INGRESS))) {
-      throw new IllegalArgumentException(FILTER_NEEDS_INGRESS);
+    if ((restrictDns && !directions.containsKey(PolicyDirection.EGRESS))
+        || (filterPublished && (kubernetes || !directions.containsKey(PolicyDirection.INGRESS)))) {
+      throw new IllegalArgumentException("a stored flag does not fit the policy's directions");
     }
     if (reject && (kubernetes || !directions.containsKey(PolicyDirection.EGRESS))) {
       throw new IllegalArgumentException(REJECT_NEEDS_EGRESS);
@@ -147,18 +136,12 @@ public record Policy(
         tests);
   }
 
-  public Policy withRestrictDns(boolean wanted) {
-    return new Policy(
-        name,
-        network,
-        select,
-        directions,
-        kubernetes,
-        audit,
-        reject,
-        filterPublished,
-        wanted,
-        tests);
+  /** The policy as its author would write it today. */
+  public Policy migrated() {
+    return filterPublished || restrictDns
+        ? new Policy(
+            name, network, select, directions, kubernetes, audit, reject, false, false, tests)
+        : this;
   }
 
   public Policy withTests(List<Assertion> wanted) {

@@ -97,7 +97,7 @@ class DeparturesTest {
   }
 
   @Test
-  void aHostThatTheLastReleaseRemovedIsBannedWithoutCostingLaterTokens() {
+  void aHostThatAnOlderReleaseRemovedIsBannedWithoutCostingLaterTokens() {
     assertThat(log.state.awaitingBan()).extracting(Host::id).containsExactly(host(3));
     log.refused(new RegisterHost(host(3), "host3"));
     log.refused(new BanHost(host(2)));

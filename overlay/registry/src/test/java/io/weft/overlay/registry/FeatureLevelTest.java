@@ -51,7 +51,7 @@ class FeatureLevelTest {
   void releasedLevelsAreFrozen() {
     assertThat(Stream.of(Capability.values()).collect(groupingBy(Capability::level, counting())))
         .as("capabilities by level; a new one belongs to level %d", FeatureLevel.SUPPORTED)
-        .containsAllEntriesOf(Map.of(1, 1L, 2, 8L, 3, 12L, 4, 5L, 5, 9L, 6, 8L, 7, 9L));
+        .containsAllEntriesOf(Map.of(1, 1L, 2, 8L, 3, 12L, 4, 5L, 5, 9L, 6, 8L, 7, 6L));
   }
 
   @Test

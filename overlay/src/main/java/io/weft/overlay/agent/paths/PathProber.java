@@ -259,8 +259,7 @@ final class PathProber {
             .requestTo(candidate.relays, peer)
             .setMutual(mutual)
             .setUrgent(isSilent())
-            .setDetour(needsDetour())
-            .setResumesDetour(candidate.isRelayed());
+            .setDetour(needsDetour());
     if (candidate.isRelayed() && candidate == path.current() && hasTunnel()) {
       request.setSetup(transport.nextSetup(spis()));
     }

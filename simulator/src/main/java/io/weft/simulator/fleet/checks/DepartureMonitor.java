@@ -1,6 +1,5 @@
 package io.weft.simulator.fleet.checks;
 
-import io.weft.overlay.registry.Capability;
 import io.weft.overlay.registry.Host;
 import io.weft.overlay.registry.HostState;
 import io.weft.overlay.registry.RegistryView;
@@ -8,7 +7,6 @@ import io.weft.overlay.registry.Token;
 import io.weft.security.identity.NodeId;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.FleetHost;
-import io.weft.simulator.scenario.FaultKind;
 import io.weft.simulator.scenario.WorkerSpec;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +38,6 @@ final class DepartureMonitor {
   void committed() {
     RegistryView view = truth.view();
     view.caKeyHolders().forEach(host -> heldCa.put(host.id(), view.caRotation().number()));
-    if (!view.supports(Capability.FINAL_DEPARTURES)) {
-      heldCa.keySet().removeIf(id -> !view.active(id)); // an upgrade leaves the CA to the operator
-      return;
-    }
     for (Host host : view.hosts()) {
       if (host.state() != HostState.ACTIVE && !isEphemeral(host)) {
         out.add(host.id());
@@ -55,22 +49,13 @@ final class DepartureMonitor {
       }
     }
     for (Token token : out.isEmpty() ? List.<Token>of() : view.tokens()) {
-      if (!token.revoked()
-          && token.usedBy().stream()
-              .anyMatch(id -> out.contains(id) && mustHaveLostTokens(view, id))) {
+      if (!token.revoked() && token.usedBy().stream().anyMatch(out::contains)) {
         fleet
             .findings()
             .violated(
                 INVARIANT, null, "token " + token.id() + " of a departed host is not revoked");
       }
     }
-  }
-
-  /**
-   * A host that departed before the last upgrade loses them only when the leader has revoked it.
-   */
-  private boolean mustHaveLostTokens(RegistryView view, NodeId id) {
-    return view.revoked(id) || !fleet.disruptions().since(0, fault -> fault.is(FaultKind.UPGRADE));
   }
 
   private boolean isEphemeral(Host host) {

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param egressOnly true if ingress is not isolated; implied by {@code egress} without {@code
  *     allow}
  * @param reject true if denied outbound connections fail at once
- * @param filterPublished can only be true, as it is by default
- * @param restrictDns can only be true, as it is by default
  * @param tests what the network's policies must allow and deny. With these, {@code select} and
  *     {@code allow} may both be absent
  */
@@ -34,8 +32,6 @@ public record PolicyView(
     @Nullable List<EgressRuleView> egress,
     @Nullable Boolean egressOnly,
     @Nullable Boolean reject,
-    @Nullable Boolean filterPublished,
-    @Nullable Boolean restrictDns,
     @Nullable List<AssertionView> tests) {
   /** A request may omit {@code allow}, but every response with {@code select} has it. */
   public PolicyView {
@@ -48,17 +44,6 @@ public record PolicyView(
   /** A copy with the given audit mode. False is omitted from the JSON. */
   public PolicyView withAudit(boolean wanted) {
     return new PolicyView(
-        name,
-        network,
-        select,
-        allow,
-        spec,
-        wanted ? true : null,
-        egress,
-        egressOnly,
-        reject,
-        filterPublished,
-        restrictDns,
-        tests);
+        name, network, select, allow, spec, wanted ? true : null, egress, egressOnly, reject, tests);
   }
 }

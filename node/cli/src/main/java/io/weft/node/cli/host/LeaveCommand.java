@@ -5,7 +5,6 @@ import io.weft.node.api.view.LeaveRequest;
 import io.weft.node.api.view.LeftView;
 import io.weft.node.cli.common.AgentCall;
 import io.weft.node.table.Listings;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,14 +27,9 @@ public final class LeaveCommand extends AgentCall<LeftView> {
 
   @Override
   protected String text(LeftView left) {
-    String text = "node " + Listings.shortId(left.node()) + " has left";
-    List<String> kept = left.kept();
-    if (kept != null) {
-      text +=
-          " and erased its keys; its data directory "
-              + (kept.isEmpty() ? "is empty" : "keeps " + String.join(", ", kept));
-    }
-    return text
+    return "node %s has left and erased its keys; its data directory "
+            .formatted(Listings.shortId(left.node()))
+        + (left.kept().isEmpty() ? "is empty" : "keeps " + String.join(", ", left.kept()))
         + (left.state().equals("refused")
             ? "\nthe cluster refuses this host, and so was not told; if 'weft members' on an admin lists it as failed, run 'weft node remove' there\n"
             : "\n");

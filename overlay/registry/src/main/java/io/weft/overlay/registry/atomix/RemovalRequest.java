@@ -30,8 +30,7 @@ final class RemovalRequest {
     this.member =
         new DefaultRaftMember(
             Members.id(node), RaftMember.Type.ACTIVE, Instant.ofEpochMilli(wallMillis));
-    // No member joins at the first entry, and a leader of 0.6.0 takes 0 to match any configuration.
-    this.knownIndex = Math.max(1, committedIndex);
+    this.knownIndex = committedIndex;
     this.removed = removed;
   }
 

@@ -1,7 +1,6 @@
 package io.weft.overlay.registry.policies;
 
 import io.weft.overlay.registry.Policy;
-import io.weft.vxlan.desired.PolicyDirection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +12,6 @@ import org.jspecify.annotations.Nullable;
 public record PolicyAdmission(@Nullable String podNetwork) {
   /** Why the policy could not work on its network. */
   public Optional<String> refusal(Policy policy) {
-    if (policy.network().equals(podNetwork) && policy.restrictDns()) {
-      return Optional.of(
-          "Weft cannot restrict DNS on Kubernetes' network '%s', because pods use the cluster's DNS; deny port 53 in policy '%s' instead"
-              .formatted(podNetwork, policy.name()));
-    }
     return policy.network().equals(podNetwork) && policy.hasDomains()
         ? Optional.of(
             "domain rules do not work on Kubernetes' network '%s', because pods use the cluster's DNS; use 'cidr' in policy '%s'"
@@ -27,6 +21,6 @@ public record PolicyAdmission(@Nullable String podNetwork) {
 
   /** False if every cluster admits the policy. */
   public static boolean concerns(Policy policy) {
-    return policy.directions().containsKey(PolicyDirection.EGRESS);
+    return policy.hasDomains();
   }
 }
