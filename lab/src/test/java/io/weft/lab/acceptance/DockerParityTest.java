@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The properties {@code parity.probes} and {@code parity.setups} select by name, with commas.
  */
 final class DockerParityTest {
-  private static final String LAST = "0.6.0";
+  private static final String LAST = "0.7.0";
 
   /** A probe that does not show what it should runs again, since the machine may be busy. */
   private static final List<Integer> TIMEOUTS_SECONDS = List.of(4, 5, 10, 20);

@@ -8,6 +8,7 @@ import static io.weft.lab.acceptance.DockerGatewayTest.in;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.lab.acceptance.DockerHosts.Host;
+import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.testing.Prerequisite;
 import java.io.IOException;
 import java.util.List;
@@ -15,11 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Running containers of the last release's modes move behind the router, and return after a reboot.
+ * Containers keep their connections in an upgrade, and return after a reboot. One is behind the last
+ * release's router. The other gets its uplink while no agent runs, so this build must move it.
  */
 @Tag("slow")
 final class DockerRouterUpgradeTest {
-  private static final List<String> MODES = List.of("hidden", "two", "auto");
+  private static final List<String> NAMES = List.of("routed", "moved");
 
   private Host host;
   private Host outside;
@@ -37,34 +39,33 @@ final class DockerRouterUpgradeTest {
       host.spawn("agent", released + " agent");
       host.startDocker();
       eventually(() -> assertThat(host.sh(released + " status")).containsPattern("state +alive"));
-      for (String mode : MODES) {
-        host.sh(released + " network create %1$s --docker-interfaces %1$s".formatted(mode));
-        awaitOutput(host, "docker network inspect -f '{{.Driver}}' " + mode, "weft");
+      for (String name : NAMES) {
+        host.sh(released + " network create " + name);
+        awaitOutput(host, "docker network inspect -f '{{.Driver}}' " + name, "weft");
         serve(
             host,
-            mode,
-            "--restart always --network %s -p %d:80 -p 1%<d:7".formatted(mode, port(mode)));
-        host.sh("docker exec -d %s nc -ll -p 7 -e cat".formatted(mode));
-        host.sh(
-            "docker exec -d %s sh -c 'touch /in; tail -f /in | nc 192.0.2.254 7000 >/out'"
-                .formatted(mode));
-        awaitOutput(host, "docker exec %s netstat -ltn | grep -c ':7 '".formatted(mode), "1");
-        outside.spawn(
-            mode,
-            "sh -c 'cd /run; touch %s.in; tail -f %<s.in | busybox nc 192.0.2.1 1%d >%1$s.out'"
-                .formatted(mode, port(mode)));
+            name,
+            "--restart always --network %s -p %d:80 -p 1%<d:7".formatted(name, port(name)));
       }
-      host.sh("docker network create -d weft --ipam-driver weft -o docker-interfaces=auto stack");
+      host.sh("docker network create -d weft --ipam-driver weft stack");
       serve(host, "quiet", "--restart always --network stack");
-      assertConnectionsCarry("before");
+      assertBehindTheRouter();
+      openConnections("routed");
+      // Docker removes the uplink of a container that has a bridge, and adds a new one afterwards.
+      host.sh("docker network create plain; docker network connect plain moved");
+      awaitOutput(host, "docker exec moved ls /sys/class/net | grep -c eth", "2");
 
       host.stopAgent();
+      host.sh("timeout 100 docker network disconnect plain moved");
+      assertThat(host.sh(in("moved") + "ip -o link show up | grep -c ' eth'")).isEqualTo("2");
+      openConnections("moved");
+      assertConnectionsCarry("before");
       host.startAgent();
       assertBehindTheRouter();
       assertConnectionsCarry("after");
-      eventually(() -> assertThat(host.client().status().featureLevel()).isEqualTo(7));
-      assertThat(host.sh("weft export"))
-          .doesNotContain("docker-interfaces: auto", "docker-interfaces: two");
+      eventually(
+          () ->
+              assertThat(host.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
       host.sh("docker exec quiet ping -c1 -W10 192.0.2.254");
       eventually(() -> assertThat(host.client().status().warnings()).isEmpty());
 
@@ -82,25 +83,37 @@ final class DockerRouterUpgradeTest {
     }
   }
 
-  private static int port(String mode) {
-    return 8080 + MODES.indexOf(mode);
+  private static int port(String name) {
+    return 8080 + NAMES.indexOf(name);
+  }
+
+  /** Opens a connection from the container to the outside, and one to its published port. */
+  private void openConnections(String name) {
+    host.sh("docker exec -d %s nc -ll -p 7 -e cat".formatted(name));
+    host.sh(
+        "docker exec -d %s sh -c 'touch /in; tail -f /in | nc 192.0.2.254 7000 >/out'"
+            .formatted(name));
+    awaitOutput(host, "docker exec %s netstat -ltn | grep -c ':7 '".formatted(name), "1");
+    outside.spawn(
+        name,
+        "sh -c 'cd /run; touch %s.in; tail -f %<s.in | busybox nc 192.0.2.1 1%d >%1$s.out'"
+            .formatted(name, port(name)));
   }
 
   private void assertConnectionsCarry(String word) {
-    for (String mode : MODES) {
-      host.sh("docker exec %s sh -c 'echo %s >>/in'".formatted(mode, word));
-      outside.sh("echo %s >>/run/%s.in".formatted(word, mode));
-      awaitOutput(host, "docker exec %s tail -n1 /out".formatted(mode), word);
-      awaitOutput(outside, "tail -n1 /run/%s.out".formatted(mode), word);
+    for (String name : NAMES) {
+      host.sh("docker exec %s sh -c 'echo %s >>/in'".formatted(name, word));
+      outside.sh("echo %s >>/run/%s.in".formatted(word, name));
+      awaitOutput(host, "docker exec %s tail -n1 /out".formatted(name), word);
+      awaitOutput(outside, "tail -n1 /run/%s.out".formatted(name), word);
     }
   }
 
   private void assertBehindTheRouter() {
-    for (String mode : MODES) {
-      awaitOutput(host, in(mode) + "ip -o link show up | grep -o 'eth[0-9]'", "eth0");
-      assertThat(host.sh(in(mode) + "nft list tables")).doesNotContain("weft-uplink");
-      awaitOutput(outside, "curl -sSm3 192.0.2.1:" + port(mode), mode);
-      awaitOutput(host, fetch(mode, "192.0.2.1:" + port("hidden")), "hidden");
+    for (String name : NAMES) {
+      awaitOutput(host, in(name) + "ip -o link show up | grep -o 'eth[0-9]'", "eth0");
+      awaitOutput(outside, "curl -sSm3 192.0.2.1:" + port(name), name);
+      awaitOutput(host, fetch(name, "192.0.2.1:" + port("routed")), "routed");
     }
   }
 }

@@ -51,7 +51,7 @@ record ParityDifference(String onWeft, String why, List<Evidence> evidence) {
               "The MTU of `eth0` is lower, also towards the outside",
               "VXLAN and encryption add headers",
               shows("mtu", "lower"),
-              shows("ping-full-size", NO_RESPONSE, "0.6.0")),
+              shows("ping-full-size", NO_RESPONSE)),
           difference(
               "Containers on different hosts can have the same name, which resolves to all of them",
               "Each engine checks only its own names",

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files that {@code testing/releases/record} saved from one release. */
@@ -18,6 +19,8 @@ record StoredRelease(Path directory) {
   static final ObjectMapper JSON = new ObjectMapper();
 
   private static final Path ROOT = Path.of("../testing/releases").toAbsolutePath().normalize();
+  private static final Pattern DEPARTED =
+      Pattern.compile("(\"host\":\\{[^}]*\"state\":\")(fenced|left)\\b");
 
   /**
    * A request to the API, and the release's response.
@@ -60,14 +63,23 @@ record StoredRelease(Path directory) {
     return listings(UnaryOperator.identity(), groups);
   }
 
-  /**
-   * The listings once the feature level has risen, which revokes departed hosts and so replaces the
-   * gossip key.
-   */
+  /** Whether the release left departed hosts unrevoked, as those before feature level 7 did. */
+  boolean hasHostsToRevoke() throws IOException {
+    return DEPARTED.matcher(Files.readString(directory.resolve("listings.jsonl"))).find();
+  }
+
+  /** The listings once the feature level has risen, which revokes departed hosts. */
   List<Listing> upgradedListings(String... groups) throws IOException {
+    return hasHostsToRevoke() ? listingsAfterRevocations(groups) : listings(groups);
+  }
+
+  /** The listings with departed hosts revoked, and without the gossip key, which that replaces. */
+  List<Listing> listingsAfterRevocations(String... groups) throws IOException {
     return listings(
         text ->
-            text.replaceAll("(\"host\":\\{[^}]*\"state\":\")(fenced|left)\\b", "$1revoked")
+            DEPARTED
+                .matcher(text)
+                .replaceAll("$1revoked")
                 .replaceAll("\"gossip\":\\{\"epoch\":[^}]*},", ""),
         groups);
   }
@@ -85,8 +97,9 @@ record StoredRelease(Path directory) {
 
   /** Applies the changes that the changelog announces for stored settings. */
   private static String migrate(String listings) {
-    return listings.replaceAll(
-        "(\"dockerInterfaces\":\"|docker-interfaces: )(two|auto)\\b", "$1hidden");
+    return listings
+        .replaceAll("(\"dockerInterfaces\":\"|docker-interfaces: )(two|auto)\\b", "$1hidden")
+        .replaceAll(",\"(filterPublished|restrictDns)\":true", "");
   }
 
   /**

@@ -57,19 +57,13 @@ final class StoredReleasesTest {
     List<Integer> cluster = List.of(1, 2, 3, 4);
     cluster.forEach(host -> install(host, "h" + host));
     start(cluster);
-    List<Listing> listings = release.upgradedListings("registry", "hosts");
-    assertListings(listings, cluster);
-    int storedEpoch =
-        release.listings("registry").stream()
-            .filter(each -> each.route().equals("keys"))
-            .findFirst()
-            .orElseThrow()
-            .response()
-            .at("/gossip/epoch")
-            .asInt();
+    assertListings(release.upgradedListings("registry", "hosts"), cluster);
     eventually(
         () -> assertThat(request(1, "keys/pending", "").required("gossip").asBoolean()).isFalse());
-    assertThat(request(1, "keys", "").at("/gossip/accepted/0").asInt()).isGreaterThan(storedEpoch);
+    if (release.hasHostsToRevoke()) {
+      assertThat(request(1, "keys", "").at("/gossip/accepted/0").asInt())
+          .isGreaterThan(storedGossipEpoch("registry"));
+    }
     assertStoredPolicyIsEnforced();
 
     // The join needs the stored token and the CA key, and the restore must not undo it.
@@ -83,7 +77,9 @@ final class StoredReleasesTest {
     // It never started, and a silent host may be using any network after a restore.
     eventually(() -> hosts.host(1).sh("weft node revoke h5"));
     assertListings(
-        listings.stream().filter(each -> !DIFFER_AFTER_A_RESTORE.contains(each.route())).toList(),
+        release.listingsAfterRevocations("registry", "hosts").stream()
+            .filter(each -> !DIFFER_AFTER_A_RESTORE.contains(each.route()))
+            .toList(),
         cluster);
     assertThat(request(1, "tokens", "").required("tokens")).isEmpty();
     cluster.forEach(this::awaitCurrentLevel);
@@ -110,7 +106,8 @@ final class StoredReleasesTest {
       hosts.host(host).sh("cd /var/lib/weft; test -s raft/snapshot; rm -f registry registry.tail");
     }
     voters.forEach(this::spawnAgent);
-    assertListings(release.listings("registry"), voters);
+    assertListings(release.upgradedListings("registry"), voters);
+    assertGossipEpochIsKept("registry");
     assertNothingWasDamaged(voters);
   }
 
@@ -120,7 +117,8 @@ final class StoredReleasesTest {
     createHosts(stored, 1);
     install(1, "recovered");
     spawnAgent(1);
-    assertListings(release.listings("recovered"), List.of(1));
+    assertListings(release.upgradedListings("recovered"), List.of(1));
+    assertGossipEpochIsKept("recovered");
     // The registry takes writes although the other hosts, which have the old build, are down.
     eventually(() -> hosts.host(1).sh("weft network create later --subnet 10.71.0.0/16"));
     assertAuditLogContinues(1, "recovered");
@@ -194,6 +192,22 @@ final class StoredReleasesTest {
                     .isEmpty());
       }
     }
+  }
+
+  private int storedGossipEpoch(String group) throws IOException {
+    return release.listings(group).stream()
+        .filter(each -> each.route().equals("keys"))
+        .findFirst()
+        .orElseThrow()
+        .response()
+        .at("/gossip/epoch")
+        .asInt();
+  }
+
+  /** The rotation that follows the upgrade's revocations may or may not have finished. */
+  private void assertGossipEpochIsKept(String group) throws IOException {
+    assertThat(request(1, "keys", "").at("/gossip/epoch").asInt())
+        .isGreaterThanOrEqualTo(storedGossipEpoch(group));
   }
 
   /** Drops the elements that the recording left out. */
