@@ -83,7 +83,7 @@
     <failsafe.version>3.3.2</failsafe.version>
     <google-java-format.version>1.36.1</google-java-format.version> <!-- Spotless fails with 1.37, and 2.0 rewrites a fifth of the files -->
     <guava.version>33.8.0-jre</guava.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
     <java-spiffe.version>0.10.1</java-spiffe.version>
     <jimfs.version>1.3.2</jimfs.version>
@@ -103,6 +103,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- Tests run much code a few times each: the optimising compiler would cost more than it gains. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
@@ -128,7 +129,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -152,6 +153,11 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.jimfs</groupId>

@@ -1,7 +1,5 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Collects the license texts of an SBOM's components, and fills in their missing license names.
@@ -88,7 +88,7 @@ final class Notices {
   }
 
   private void addDeb(ObjectNode component) throws IOException {
-    String name = component.get("name").asText();
+    String name = component.get("name").asString();
     Path file = Path.of(sysroot + "/usr/share/doc", name, "copyright");
     if (!Files.exists(file)) {
       throw new IOException("ERROR: " + file + " is missing: reinstall " + name + " with its docs");
@@ -109,7 +109,7 @@ final class Notices {
   }
 
   private void addRpm(ObjectNode component) throws IOException {
-    String name = component.get("name").asText();
+    String name = component.get("name").asString();
     setLicenses(component, queryRpm("--queryformat=%{LICENSE}\n", name));
     List<String> texts = new ArrayList<>();
     for (String file : queryRpm("--licensefiles", name)) {
@@ -136,8 +136,8 @@ final class Notices {
   }
 
   private static String source(ObjectNode component) {
-    String name = component.get("name").asText();
-    String version = component.get("version").asText();
+    String name = component.get("name").asString();
+    String version = component.get("version").asString();
     String group = group(component);
     if (purl(component)[0].equals("pkg:maven")) {
       return "the sources jar of %s:%s:%s in Maven Central".formatted(group, name, version);
@@ -146,14 +146,14 @@ final class Notices {
       case "debian" -> "https://snapshot.debian.org/binary/" + name + "/";
       case "openjdk" -> "https://github.com/openjdk/jdk" + version.split("\\.")[0] + "u";
       case "stdlib" -> "https://go.dev/dl/";
-      default -> "the source package of " + component.get("purl").asText();
+      default -> "the source package of " + component.get("purl").asString();
     };
   }
 
   private static String licenses(ObjectNode component) {
     List<String> names = new ArrayList<>();
     for (String key : List.of("expression", "id", "name")) {
-      names.addAll(component.path("licenses").findValuesAsText(key));
+      names.addAll(component.path("licenses").findValuesAsString(key));
     }
     return String.join(", ", names);
   }
@@ -164,7 +164,7 @@ final class Notices {
   }
 
   private static String title(ObjectNode component) {
-    return component.get("name").asText() + " " + component.get("version").asText();
+    return component.get("name").asString() + " " + component.get("version").asString();
   }
 
   /** The package URL's namespace, or its name if it has none. */
@@ -173,7 +173,7 @@ final class Notices {
   }
 
   private static String[] purl(ObjectNode component) {
-    return component.get("purl").asText().split("[/@]");
+    return component.get("purl").asString().split("[/@]");
   }
 
   private static List<String> matches(Pattern pattern, String text) {

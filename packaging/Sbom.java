@@ -1,7 +1,3 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
@@ -16,6 +12,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Prints a package's CycloneDX SBOM. Maven's lists a module's dependencies; this one lists exactly
@@ -31,7 +31,7 @@ final class Sbom {
     JsonNode module = metadata.get("component");
     Map<String, ObjectNode> byFile = new HashMap<>();
     for (JsonNode known : bom.withArray("/components").add(module)) {
-      String file = known.get("name").asText() + "-" + known.get("version").asText() + ".jar";
+      String file = known.get("name").asString() + "-" + known.get("version").asString() + ".jar";
       byFile.put(file, (ObjectNode) known);
     }
 
@@ -68,7 +68,7 @@ final class Sbom {
     }
     Files.writeString(Path.of(args[2], "share/doc", args[1], "NOTICE"), notices.text());
 
-    String self = "pkg:generic/" + args[1] + "@" + module.get("version").asText();
+    String self = "pkg:generic/" + args[1] + "@" + module.get("version").asString();
     describe(metadata.putObject("component"), "application", self);
     ArrayNode contents =
         bom.putArray("dependencies").addObject().put("ref", self).putArray("dependsOn");

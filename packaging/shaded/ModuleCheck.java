@@ -1,4 +1,3 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.gossip.Member;
 import io.weft.gossip.PeerAddress;
 import io.weft.gossip.embed.Membership;
@@ -7,6 +6,7 @@ import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.net.InetAddress;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the shaded jar on the module path, with Jackson. Run by {@code .ci/check-libraries}. */
 final class ModuleCheck {

@@ -1,6 +1,5 @@
 package io.weft.simulator.fleet.run;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.model.CpuCost;
 import io.weft.simulator.fleet.model.FleetHost;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The simulated half of {@code bench/cluster/heal}. Runs a scenario, and prints as JSON its events,

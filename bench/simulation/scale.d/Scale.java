@@ -1,4 +1,3 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.simulator.fleet.run.ScaleRun;
 import io.weft.simulator.fleet.run.ScaleRun.Phase;
 import java.lang.management.ManagementFactory;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Runs one size for {@code bench/simulation/scale}. Saves the results after every phase, so that an

@@ -115,7 +115,7 @@
               </includes>
             </filter>
             <filter>
-              <artifact>com.fasterxml.jackson.core:*</artifact>
+              <artifact>*.jackson.core:*</artifact>
               <excludes>
                 <exclude>**</exclude>
               </excludes>

@@ -107,6 +107,10 @@
               <pattern>org.yaml</pattern>
               <shadedPattern>io.weft.simulator.shaded.org.yaml</shadedPattern>
             </relocation>
+            <relocation>
+              <pattern>tools.jackson</pattern>
+              <shadedPattern>io.weft.simulator.shaded.tools.jackson</shadedPattern>
+            </relocation>
           </relocations>
         </configuration>
       </plugin>

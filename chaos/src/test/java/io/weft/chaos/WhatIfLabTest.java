@@ -2,7 +2,6 @@ package io.weft.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.Lab;
 import io.weft.lab.Partition;
 import io.weft.linux.netns.NetworkNamespace;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Compares what-if's predictions with the same losses in a lab. Durations are only printed. */
 @Tag("slow")
@@ -118,7 +118,7 @@ final class WhatIfLabTest {
     addresses.put(
         target,
         new InetSocketAddress(
-            InetAddress.ofLiteral(new ObjectMapper().readTree(json).get("ip").asText()), PORT));
+            InetAddress.ofLiteral(new ObjectMapper().readTree(json).get("ip").asString()), PORT));
   }
 
   private static void serve(ServerSocket server) {

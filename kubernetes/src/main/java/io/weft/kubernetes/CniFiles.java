@@ -1,6 +1,5 @@
 package io.weft.kubernetes;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.input.InputText;
@@ -14,6 +13,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The plugins and their configuration on the node. The kubelet reports Ready once they exist. */
 final class CniFiles {

@@ -1,19 +1,17 @@
 package io.weft.kubernetes;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Weft's part of a CNI configuration list. Service meshes add their own plugins to that list. */
 record CniList(String network, Path socket, Predicate<String> installed) {
-  private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   static ObjectNode empty() {
     return JSON.createObjectNode().set("plugins", JSON.createArrayNode());
@@ -27,13 +25,13 @@ record CniList(String network, Path socket, Predicate<String> installed) {
               && !types(list).contains("")
           ? Optional.of(list)
           : Optional.empty();
-    } catch (IOException _) {
+    } catch (JacksonException _) {
       return Optional.empty();
     }
   }
 
   static List<String> types(ObjectNode list) {
-    return list.path("plugins").valueStream().map(entry -> entry.path("type").asText("")).toList();
+    return list.path("plugins").valueStream().map(entry -> entry.path("type").asString("")).toList();
   }
 
   /** A copy with Weft's settings, and every other entry and key in its place. */
@@ -58,7 +56,7 @@ record CniList(String network, Path socket, Predicate<String> installed) {
     if (installed.test(type)) {
       return Optional.of(entry(list, type));
     }
-    list.withArrayProperty("plugins").removeIf(entry -> entry.path("type").asText().equals(type));
+    list.withArrayProperty("plugins").removeIf(entry -> entry.path("type").asString("").equals(type));
     return Optional.empty();
   }
 

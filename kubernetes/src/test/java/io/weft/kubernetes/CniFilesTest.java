@@ -3,7 +3,6 @@ package io.weft.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 final class CniFilesTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -82,7 +82,7 @@ final class CniFilesTest {
 
     executable(bin.resolve("bandwidth"), "");
     new CniFiles(image, node, "pods", Path.of("/run/other.sock"), () -> NOW).install();
-    assertThat(read().at("/plugins/0/socket").asText()).isEqualTo("/run/other.sock");
+    assertThat(read().at("/plugins/0/socket").asString()).isEqualTo("/run/other.sock");
     assertThat(CniList.types(read()))
         .containsExactly("weft", "portmap", "istio-cni", "linkerd-cni");
 

@@ -1,8 +1,5 @@
 package io.weft.lab;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.linux.files.StateFiles;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -24,6 +21,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A lab's directory: {@code /run/weft-lab/NAME} for root, otherwise {@code
@@ -42,7 +44,11 @@ final class LabDirectory {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
   private static final ObjectMapper MAPPER =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+      JsonMapper.builder()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
 
   private final Path root;
   private final String name;
@@ -203,7 +209,7 @@ final class LabDirectory {
     try {
       return Optional.of(
           MAPPER.readValue(Files.readAllBytes(path().resolve(STATE)), LabState.class));
-    } catch (IOException e) {
+    } catch (IOException | JacksonException _) {
       return Optional.empty();
     }
   }

@@ -1,8 +1,5 @@
 package io.weft.chaos.agents;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.chaos.cluster.Cluster;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.CommandResult;
@@ -13,6 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Forms a cluster with one agent per host, and controls it through the CLI. */
 public final class Agents {
@@ -64,7 +64,7 @@ public final class Agents {
     String many = String.valueOf(uses);
     return ask(member, "weft", "token", "create", "--uses", many, "-o", "json")
         .path("token")
-        .asText();
+        .asString("");
   }
 
   private void join(String host, String address, String token) {
@@ -142,7 +142,7 @@ public final class Agents {
   public MembersRead members(String host) {
     SortedMap<String, String> states = new TreeMap<>();
     for (JsonNode member : ask(host, "weft", "members", "-o", "json").path("members")) {
-      states.put(member.path("name").asText(), member.path("state").asText());
+      states.put(member.path("name").asString(""), member.path("state").asString(""));
     }
     return new MembersRead(host, states);
   }
@@ -153,8 +153,8 @@ public final class Agents {
     String lines = cluster.exec(host, "weft", "events", "-o", "json").outputOrThrow("weft events");
     for (String line : lines.lines().filter(line -> !line.isBlank()).toList()) {
       JsonNode event = parse(line, "weft events");
-      if (event.path("subject").asText().equals(subject)) {
-        types.add(event.path("type").asText());
+      if (event.path("subject").asString("").equals(subject)) {
+        types.add(event.path("type").asString(""));
       }
     }
     return types;
@@ -226,7 +226,7 @@ public final class Agents {
   private static JsonNode parse(String text, String what) {
     try {
       return JSON.readTree(text);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new ClusterException(what + " printed no JSON: " + text.strip(), e);
     }
   }

@@ -1,8 +1,5 @@
 package io.weft.chaos.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.cli.WeftMain;
@@ -12,6 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs {@code weft lab} in-process, so that faults do not wait for a JVM to start. */
 final class LabCli {
@@ -34,7 +34,7 @@ final class LabCli {
     }
     try {
       return JSON.readTree(out.toString());
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException("weft lab " + command + " printed no JSON: " + out, e);
     }
   }

@@ -1,6 +1,5 @@
 package io.weft.chaos.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.lab.LabNetwork;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
@@ -19,6 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A lab, controlled through {@link LabCli}. */
 public final class LabCluster implements LiveCluster {
@@ -98,11 +98,11 @@ public final class LabCluster implements LiveCluster {
       hosts.add(
           new Host(
               "host" + host.path("host").asInt(),
-              host.path("address").asText(),
-              host.path("netns").asText(),
-              Path.of(host.path("socket").asText()),
-              Path.of(host.path("log").asText()),
-              Path.of(host.path("dataDir").asText())));
+              host.path("address").asString(),
+              host.path("netns").asString(),
+              Path.of(host.path("socket").asString()),
+              Path.of(host.path("log").asString()),
+              Path.of(host.path("dataDir").asString())));
     }
     return List.copyOf(hosts);
   }
@@ -141,7 +141,7 @@ public final class LabCluster implements LiveCluster {
     List<State> states = new ArrayList<>();
     for (JsonNode host : lab("status").path("hosts")) {
       states.add(
-          switch (host.path("state").asText()) {
+          switch (host.path("state").asString()) {
             case "running" -> State.RUNNING;
             case "stopped" -> State.FROZEN;
             default -> State.DEAD;
@@ -152,7 +152,7 @@ public final class LabCluster implements LiveCluster {
 
   @Override
   public Namespace newNamespace(String host) {
-    Path made = Path.of(lab("netns").path("netns").asText());
+    Path made = Path.of(lab("netns").path("netns").asString());
     return new Namespace(made, made);
   }
 
@@ -186,8 +186,8 @@ public final class LabCluster implements LiveCluster {
             nat ->
                 nat.at("/options/hosts")
                     .valueStream()
-                    .anyMatch(n -> n.asText().equals(number(host))))
-        .map(nat -> nat.path("address").asText())
+                    .anyMatch(n -> n.asString().equals(number(host))))
+        .map(nat -> nat.path("address").asString())
         .findFirst();
   }
 
@@ -225,7 +225,7 @@ public final class LabCluster implements LiveCluster {
   }
 
   private static Path processOf(JsonNode host) {
-    return Path.of("/proc", host.path("pid").asText("none"));
+    return Path.of("/proc", host.path("pid").asString("none"));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.weft.chaos.nemesis;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.underlay.ConnectivityCheck;
 import io.weft.node.api.view.LabelsRequest;
@@ -17,6 +16,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Cuts hosts off from each other. */
 final class PartitionNemesis implements Nemesis {

@@ -1,6 +1,5 @@
 package io.weft.chaos.run;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.Footprint;
 import io.weft.chaos.cluster.LiveCluster;
@@ -37,6 +36,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One part of a run: consecutive rounds on one cluster. A round starts the clients, injects and
@@ -302,7 +302,7 @@ public final class ChaosRun {
   }
 
   private static FaultAction named(FaultAction act, String key, Disturbance fault) {
-    ObjectNode value = act.value().deepCopy();
+    ObjectNode value = act.value().asObject().deepCopy();
     return new FaultAction(act.f(), value.put(key, fault.kind()));
   }
 

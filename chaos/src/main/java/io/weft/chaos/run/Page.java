@@ -1,11 +1,11 @@
 package io.weft.chaos.run;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A self-contained HTML file: a template and its JSON data. */
 public enum Page {

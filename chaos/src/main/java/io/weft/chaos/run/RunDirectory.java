@@ -1,7 +1,5 @@
 package io.weft.chaos.run;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.history.HistoryCodec;
@@ -24,6 +22,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A run's files. They are written after each round, so an interruption loses at most one round.
@@ -39,7 +40,15 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class RunDirectory {
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+
+  /** Reads and writes the records of stored runs. */
+  public static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          // Runs of earlier releases lack the numbers and flags that were added since.
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
+
   private static final String PLAN = "run.json";
   private static final String ROUNDS = "rounds.jsonl";
   private static final String LOCK = ".lock";
@@ -134,7 +143,7 @@ public final class RunDirectory {
     Path file = path.resolve(PLAN);
     try {
       return JSON.readValue(Files.readString(file), RunPlan.class);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new ApiException(
           ErrorKind.USAGE, file + " is damaged: restore it from a copy, or start a new run", e);
     }
@@ -152,7 +161,7 @@ public final class RunDirectory {
       for (String line : wholeLines(file).lines().toList()) {
         try {
           rounds.add(JSON.readValue(line, RoundResult.class));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
           throw new ApiException(
               ErrorKind.USAGE,
               "%s is damaged in line %d: restore it from a copy, or truncate it before that line"

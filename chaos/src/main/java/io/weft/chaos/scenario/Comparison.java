@@ -1,6 +1,6 @@
 package io.weft.chaos.scenario;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.weft.chaos.run.RunDirectory;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.simulator.checker.Verdict;
@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /**
  * The result of running one scenario in the simulator and in a lab.
@@ -29,7 +30,7 @@ public record Comparison(
     List<Omission> notReproduced,
     List<Violation> violations) {
   private static final String FILE = "comparison.json";
-  private static final JsonMapper JSON = new JsonMapper();
+
 
   /** One time from each run; null if the event did not occur. */
   public record Seconds(@Nullable Double simulated, @Nullable Double real) {}
@@ -47,14 +48,16 @@ public record Comparison(
     Path file = directory.resolve(FILE);
     try {
       return Files.isRegularFile(file)
-          ? Optional.of(JSON.readValue(file.toFile(), Comparison.class))
+          ? Optional.of(RunDirectory.JSON.readValue(file.toFile(), Comparison.class))
           : Optional.empty();
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new ApiException(ErrorKind.USAGE, file + " is damaged: run the scenario again", e);
     }
   }
 
   void write(Path directory) throws IOException {
-    JSON.writerWithDefaultPrettyPrinter().writeValue(directory.resolve(FILE).toFile(), this);
+    Files.write(
+        directory.resolve(FILE),
+        RunDirectory.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(this));
   }
 }

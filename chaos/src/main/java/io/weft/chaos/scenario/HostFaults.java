@@ -1,6 +1,5 @@
 package io.weft.chaos.scenario;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.weft.chaos.cluster.LabCluster;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Retry;
@@ -21,6 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.io.FileUtils;
+import tools.jackson.databind.node.StringNode;
 
 /** Injects the faults of processes, disks, clocks and addresses into a scenario's lab. */
 final class HostFaults {
@@ -170,7 +170,7 @@ final class HostFaults {
               .filter(line -> !settings.containsKey(line.split(":", 2)[0]));
       Stream<String> changed =
           settings.entrySet().stream()
-              .map(setting -> setting.getKey() + ": " + TextNode.valueOf(setting.getValue()));
+              .map(setting -> setting.getKey() + ": " + StringNode.valueOf(setting.getValue()));
       Files.write(file, Stream.concat(kept, changed).toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,11 +1,11 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.OperationType;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Sends requests sequentially and records them in the history. After an unknown outcome it

@@ -1,6 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.cluster.HostNetwork;
 import io.weft.chaos.cluster.LiveCluster;
@@ -29,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The application that the {@code features} workload deploys, and its changes. Every host has a

@@ -1,9 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.MembersRead;
@@ -13,6 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** INV-MEM-5: after recovery, every host sees every other alive. */
 final class HealedChecker implements Checker {
@@ -57,7 +57,7 @@ final class HealedChecker implements Checker {
       }
       observations++;
       List<String> hosts = new ArrayList<>();
-      Objects.requireNonNull(operation.value()).path(HOSTS).forEach(h -> hosts.add(h.asText()));
+      Objects.requireNonNull(operation.value()).path(HOSTS).forEach(h -> hosts.add(h.asString("")));
       for (String host : notAlive(read.get(), hosts)) {
         violations.add(
             new Verdict.Violation(

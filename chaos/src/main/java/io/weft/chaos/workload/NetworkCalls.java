@@ -1,9 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Retry;
 import io.weft.node.api.ApiException;
@@ -15,6 +11,10 @@ import io.weft.simulator.checker.linear.NetworkNames;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.OperationType;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Creates and removes networks, and records the calls in the format of {@link NetworkNames}. */
 final class NetworkCalls {

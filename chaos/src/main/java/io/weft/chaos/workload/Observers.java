@@ -1,6 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.node.api.view.MemberView;
 import io.weft.simulator.history.HistoryRecorder;
@@ -12,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * Reads each host's members once a second. Workload clients cannot, because their writes block on a

@@ -1,6 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.checker.traffic.TrafficChecker;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /** Decides from a round's faults and changes which probes may go wrong. It never sees a result. */
 final class ProbeExemptions {
@@ -56,11 +56,11 @@ final class ProbeExemptions {
       if (value != null && line.f().equals(CHANGE)) {
         long done = line.type() == OperationType.OK ? line.timeNanos() : NEVER;
         changes.merge(
-            value.path("name").asText(),
-            new Change(value.path("host").asText(), line.timeNanos(), done),
+            value.path("name").asString(""),
+            new Change(value.path("host").asString(""), line.timeNanos(), done),
             (first, _) -> new Change(first.host(), first.beganNanos(), done));
       } else if (value != null && RoundMark.is(line) && hosts.isEmpty()) {
-        value.path("hosts").forEach(host -> hosts.add(host.asText()));
+        value.path("hosts").forEach(host -> hosts.add(host.asString("")));
       }
     }
     faults = FaultSpan.of(history).stream().filter(fault -> !fault.harmless()).toList();

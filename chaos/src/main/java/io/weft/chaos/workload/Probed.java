@@ -1,18 +1,20 @@
 package io.weft.chaos.workload;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.chaos.traffic.Prober;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import java.util.List;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The probes of one expectation, as the history stores them. */
 record Probed(Expectation expected, List<Sample> samples) {
   static final String F = "probed";
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).build();
 
   @JsonFormat(shape = JsonFormat.Shape.ARRAY)
   record Sample(long fromNanos, long untilNanos, Prober.Result result) {

@@ -1,7 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Retry;
 import io.weft.chaos.traffic.Pace;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** INV-SEC-3: dense traffic while the hosts rotate their tunnel keys in turn. */
 final class RotationWorkload implements Workload {

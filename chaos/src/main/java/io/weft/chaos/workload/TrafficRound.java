@@ -1,6 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.LiveCluster;
 import io.weft.chaos.nemesis.Pause;
 import io.weft.chaos.nemesis.Retry;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** One round of traffic. Its results are recorded however it ends. */
 final class TrafficRound implements Workload.Round {

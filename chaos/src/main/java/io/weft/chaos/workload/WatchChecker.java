@@ -1,9 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.view.HostView;
 import io.weft.node.api.view.LeaseView;
 import io.weft.node.api.view.NetworkView;
@@ -26,6 +22,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * INV-RAFT-1 as watchers see it: entries are identical on all hosts, in order, and include every
@@ -165,12 +165,12 @@ final class WatchChecker implements Checker {
       if (write.type() != OperationType.OK
           || !(made || write.f().equals(NetworkNames.REMOVE))
           || value == null
-          || !value.path(1).isTextual()) {
+          || !value.path(1).isString()) {
         continue;
       }
       String change =
           "network %s is %s"
-              .formatted(value.path(1).asText(), made ? value.path(0).asText() : "gone");
+              .formatted(value.path(1).asString(""), made ? value.path(0).asString("") : "gone");
       if (!changes.contains(change + (made ? " " : ";"))) {
         violations.add(
             new Verdict.Violation(
@@ -181,28 +181,28 @@ final class WatchChecker implements Checker {
 
   private static Told read(Operation operation, List<Verdict.Violation> violations) {
     JsonNode value = Objects.requireNonNull(operation.value());
-    long after = value.path(AFTER).asLong();
+    long after = value.path(AFTER).asLong(0);
     Told told =
         new Told(
             operation.timeNanos(),
-            value.path(HOST).asText(),
+            value.path(HOST).asString(""),
             after,
-            value.path(UP_TO).asLong(),
+            value.path(UP_TO).asLong(0),
             new TreeMap<>());
     if (told.upTo() < after) {
       violations.add(violation(told, "goes back to entry %d, from %s", told.upTo(), after));
       return new Told(told.timeNanos(), told.host(), told.upTo(), told.upTo(), told.entries());
     }
     for (JsonNode entry : value.path(ENTRIES)) {
-      long index = entry.path(UP_TO).asLong();
-      if (entry.path(RESET).asBoolean()) {
+      long index = entry.path(UP_TO).asLong(0);
+      if (entry.path(RESET).asBoolean(false)) {
         // What came before is in it, and not told of one by one.
         told = new Told(told.timeNanos(), told.host(), index, told.upTo(), new TreeMap<>());
       } else if (index <= told.after()
           || (!told.entries().isEmpty() && index <= told.entries().lastKey())) {
         violations.add(violation(told, "delivered entry %d again: %s", index, entry.path(CHANGES)));
       } else {
-        told.entries().put(index, entry.path(CHANGES).asText());
+        told.entries().put(index, entry.path(CHANGES).asString(""));
       }
     }
     return told;

@@ -2,9 +2,6 @@ package io.weft.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.cli.WeftMain;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.HistoryRecorder;
@@ -27,6 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What is made of a folder that was written round by round. */
 class KeptRunTest {
@@ -217,7 +217,7 @@ class KeptRunTest {
     counts(1);
     assertThat(report(run.path(), "--check", "-o", "json")).isEqualTo(1);
     JsonNode said = new JsonMapper().readTree(out.toString());
-    assertThat(said.path("outcome").asText()).isEqualToIgnoringCase("invalid");
+    assertThat(said.path("outcome").asString()).isEqualToIgnoringCase("invalid");
     assertThat(said.path("judgements")).isNotEmpty();
   }
 

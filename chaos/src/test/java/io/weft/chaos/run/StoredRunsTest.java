@@ -2,8 +2,6 @@ package io.weft.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.node.cli.WeftMain;
 import io.weft.testing.Programs;
 import java.io.IOException;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the chaos run that {@code testing/releases/record} saved from each release. */
 @Tag("ci")
@@ -44,7 +44,7 @@ final class StoredRunsTest {
 
     JsonNode now = JSON.readTree(report(run.toString(), "--check", "-o", "json"));
     for (String key : List.of("checker", "outcome", "judged")) {
-      assertThat(now.findValuesAsText(key)).isNotEmpty().isEqualTo(released.findValuesAsText(key));
+      assertThat(now.findValuesAsString(key)).isNotEmpty().isEqualTo(released.findValuesAsString(key));
     }
     assertThat(report(run.toString())).contains("1 of 1 rounds");
     assertThat(run.resolve("report.html")).content().contains("create-network");

@@ -3,7 +3,6 @@ package io.weft.chaos.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.chaos.cluster.ClusterException;
 import io.weft.chaos.nemesis.FaultAction;
 import io.weft.chaos.workload.Workloads;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 class UnprovenStrikeTest {
   private static FaultAction act(String f, String key) {

@@ -2,7 +2,6 @@ package io.weft.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.HistoryRecorder;
 import io.weft.simulator.history.MembersRead;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Known-good and known-bad histories of what two hosts believe after a heal. */
 class HealedCheckerTest {

@@ -1,9 +1,5 @@
 package io.weft.chaos.workload;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.FaultSpan;
@@ -12,6 +8,10 @@ import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.RoundMark;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A round's history on hosts a, b and c, written by hand; times are seconds. */
 final class Script {
@@ -27,7 +27,7 @@ final class Script {
   static ObjectNode json(String text) {
     try {
       return (ObjectNode) new JsonMapper().readTree(text.replace('\'', '"'));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException(text, e);
     }
   }

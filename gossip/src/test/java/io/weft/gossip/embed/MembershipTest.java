@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.gossip.GossipConfig;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import tools.jackson.databind.ObjectMapper;
 
 /** Real sockets on loopback, several members in one process. */
 class MembershipTest {
@@ -421,7 +421,7 @@ class MembershipTest {
     List<Member> members = start(member("web").label("zone", "a")).members();
     ObjectMapper mapper = new ObjectMapper();
     String json = mapper.writeValueAsString(members);
-    assertThat(mapper.readTree(json).at("/0/id").asText()).isEqualTo(members.getFirst().id().hex());
+    assertThat(mapper.readTree(json).at("/0/id").asString()).isEqualTo(members.getFirst().id().hex());
     assertThat(mapper.readValue(json, Member[].class)).containsExactlyElementsOf(members);
   }
 

@@ -6,9 +6,6 @@ import static io.weft.lab.acceptance.SharedHosts.in;
 import static io.weft.lab.acceptance.SharedHosts.seenBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.lab.acceptance.WeftProcess.Outcome;
 import io.weft.node.api.view.EndpointView;
@@ -21,6 +18,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the plugin executable as a runtime would, alone and chained with the reference plugins. */
 @Tag("ci")
@@ -45,12 +45,12 @@ final class CniTest {
   void containersReachEachOtherTheHostAndTheOutsideInBothFamilies() throws Exception {
     JsonNode a = add(one, "a", config().put("cniVersion", "0.4.0"));
     JsonNode b = add(two, "b", config());
-    assertThat(a.path("ips").findValuesAsText("version")).containsExactly("4", "6");
-    assertThat(b.path("ips").findValuesAsText("version")).isEmpty();
-    assertThat(b.path("routes").findValuesAsText("dst")).containsExactly("0.0.0.0/0", "::/0");
+    assertThat(a.path("ips").findValuesAsString("version")).containsExactly("4", "6");
+    assertThat(b.path("ips").findValuesAsString("version")).isEmpty();
+    assertThat(b.path("routes").findValuesAsString("dst")).containsExactly("0.0.0.0/0", "::/0");
     until("a reaches b", () -> seenBy(ip(b, 0), one, in("a")).equals(ip(a, 0)));
     until("over IPv6", () -> seenBy("[" + ip(b, 1) + "]", one, in("a")).equals(ip(a, 1)));
-    assertSeenBy(ip(b, 0), one, "").isEqualTo(a.at("/ips/0/gateway").asText());
+    assertSeenBy(ip(b, 0), one, "").isEqualTo(a.at("/ips/0/gateway").asString());
     assertSeenBy(ROUTER, one, in("a")).isEqualTo("192.0.2.1");
     assertSeenBy(ROUTER, two, in("b")).isEqualTo("192.0.2.2");
     until(
@@ -82,11 +82,11 @@ final class CniTest {
         succeeded(run(host, environment("ADD", "web") + " /usr/lib/cni/" + plugin, config));
       }
       String published = "192.0.2." + (host.equals(one) ? 1 : 2) + ":8070";
-      String gateway = result.at("/ips/0/gateway").asText();
+      String gateway = result.at("/ips/0/gateway").asString();
       assertSeenBy(published, router, "").isEqualTo(ROUTER);
       assertSeenBy("127.0.0.1:8070", host, "").isEqualTo(gateway);
       assertSeenBy(published, host, in("web")).as("hairpin").isEqualTo(gateway);
-      assertThat(host.sh("tc qdisc show dev " + result.at("/interfaces/0/name").asText()))
+      assertThat(host.sh("tc qdisc show dev " + result.at("/interfaces/0/name").asString()))
           .contains("tbf", "8Mbit");
       succeeded(call(host, "CHECK", "web", config));
       succeeded(run(host, environment("DEL", "web") + " /usr/lib/cni/portmap", config));
@@ -122,7 +122,7 @@ final class CniTest {
   @Test
   void anExposedHostKeepsItsAddressBesideTheGateway() throws Exception {
     String peer = ip(add(two, "peer", config()), 0);
-    String exposed = JSON.readTree(two.sh("weft expose pods -o json")).path("ip").asText();
+    String exposed = JSON.readTree(two.sh("weft expose pods -o json")).path("ip").asString();
     until("the host uses it", () -> seenBy(peer, two, "").equals(exposed));
     assertThat(two.succeeds(in("peer") + "ping -c1 -W1 " + exposed)).isFalse();
     assertSeenBy(ROUTER, two, in("peer")).isEqualTo("192.0.2.2");
@@ -136,12 +136,12 @@ final class CniTest {
     ObjectNode config = config().put("name", "fixed");
     JsonNode last = add(two, "early", config);
     for (int family : List.of(0, 1)) {
-      String taken = last.at("/ips/" + family + "/gateway").asText();
+      String taken = last.at("/ips/" + family + "/gateway").asString();
       config.withObject("/args/cni").putArray("ips").add(taken);
       String name = "late" + family;
       last = add(two, name, config);
       assertThat(ip(last, family)).isEqualTo(taken);
-      assertThat(last.at("/ips/" + family + "/gateway").asText()).isNotEqualTo(taken);
+      assertThat(last.at("/ips/" + family + "/gateway").asString()).isNotEqualTo(taken);
       for (String container : List.of("early", name)) {
         two.sh(in(container) + "ping -c1 -W5 " + ROUTER);
         until(
@@ -489,7 +489,7 @@ final class CniTest {
   }
 
   private static String ip(JsonNode result, int index) {
-    return result.path("ips").path(index).path("address").asText().split("/", -1)[0];
+    return result.path("ips").path(index).path("address").asString().split("/", -1)[0];
   }
 
   private static List<String> names() {

@@ -3,8 +3,6 @@ package io.weft.lab.acceptance;
 import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.view.DiagnosticsView;
@@ -18,6 +16,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The loss is injected inside this test's own endpoint, so the shared cluster is unaffected. */
 @Tag("netns")
@@ -53,13 +53,12 @@ final class ContainerLossTest {
           "top shows the rate",
           () -> {
             JsonNode worst = new ObjectMapper().readTree(top(lab, "-ojson")).at("/containers/0");
-            return worst.at("/totals/name").asText().equals("loss-sender")
+            return worst.at("/totals/name").asString().equals("loss-sender")
                 && worst.at("/rates/retransmittedPercent").asDouble() > 1;
           });
       assertThat(stream.fault()).isNull();
     }
-    assertThat(new ObjectMapper().readTree(top(lab, "-ojson")).fieldNames())
-        .toIterable()
+    assertThat(new ObjectMapper().readTree(top(lab, "-ojson")).propertyNames())
         .containsExactly("status", "hosts", "containers");
     assertThat(top(lab, "--once"))
         .containsPattern("(?m)^loss-sender .* [1-9]\\d\\d+ +\\d+$")

@@ -3,7 +3,6 @@ package io.weft.lab.acceptance;
 import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.Json;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Explain, ping, top and the API's schemas on a real cluster. Host 3 asks about hosts 1 and 2. */
 @Tag("slow")
@@ -308,7 +308,7 @@ final class DiagnosticsTest {
   void responsesMatchTheirSchemas() throws Exception {
     api.call("createService", "{'name':'sql','network':'blue'}");
     assertBroken("web sql", "service", "no endpoint holds");
-    String token = api.call("createToken", "{'ttlMillis':60000,'uses':1}").path("token").asText();
+    String token = api.call("createToken", "{'ttlMillis':60000,'uses':1}").path("token").asString();
     api.call("updateLabels", "{'set':{'rack':'r1'}}");
     api.call("query", "{'name':'ping','timeoutMillis':200}");
     Map<String, String> queries =

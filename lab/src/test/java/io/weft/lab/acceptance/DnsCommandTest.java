@@ -2,7 +2,6 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.view.DnsRecordsView;
 import io.weft.node.api.view.DnsRequest;
 import io.weft.overlay.registry.machine.RegistryState;
@@ -14,6 +13,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 /** Manages custom DNS records on a real cluster. */
 @Tag("slow")

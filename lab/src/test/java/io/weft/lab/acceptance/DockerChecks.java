@@ -2,17 +2,17 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.EndpointView;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Steps that the Docker tests share. */
 final class DockerChecks {
@@ -107,11 +107,11 @@ final class DockerChecks {
               .readAll();
       assertThat(lines).anyMatch(line -> line.at("/update/endpoints").isArray());
       for (JsonNode line : lines) {
-        line.at("/update/removed").forEach(id -> byId.remove(id.asText()));
+        line.at("/update/removed").forEach(id -> byId.remove(id.asString()));
         line.at("/update/endpoints")
-            .forEach(e -> byId.put(e.required("id").asText(), e.toString()));
+            .forEach(e -> byId.put(e.required("id").asString(), e.toString()));
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new AssertionError("the journal is being written", e);
     }
     return List.copyOf(byId.values());

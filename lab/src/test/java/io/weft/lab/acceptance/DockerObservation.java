@@ -3,8 +3,6 @@ package io.weft.lab.acceptance;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
@@ -32,6 +30,8 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What running containers saw as they started, and what they resolve and reach. An address is
@@ -64,7 +64,7 @@ final class DockerObservation {
     boolean onBridges = !Files.exists(host.path("/run/weft"));
     for (JsonNode container : inspectAll(host)) {
       JsonNode labels = container.at("/Config/Labels");
-      String slot = labels.path("slot").asText();
+      String slot = labels.path("slot").asString();
       Path process = host.path("/proc/" + container.at("/State/Pid").asInt());
       namespaces.put(slot, process.resolve("ns/net"));
       boolean publishes = !container.at("/HostConfig/PortBindings").isEmpty();
@@ -72,7 +72,7 @@ final class DockerObservation {
           slot,
           new StartReport(
               process.resolve("root"),
-              container.path("Id").asText(),
+              container.path("Id").asString(),
               networks,
               publishes,
               onBridges));
@@ -80,7 +80,7 @@ final class DockerObservation {
           .at("/NetworkSettings/Networks")
           .forEachEntry(
               (name, network) ->
-                  endpointsByAddress.put(network.path("IPAddress").asText(), slot + "@" + name));
+                  endpointsByAddress.put(network.path("IPAddress").asString(), slot + "@" + name));
       if (labels.has("weft.service.name")) {
         labelled.add(slot);
       }
@@ -92,10 +92,10 @@ final class DockerObservation {
 
   /** Docker 20.10 does not resume checks after a live restore, so the status stays as it was. */
   private static boolean becomesHealthy(Host host, JsonNode container, String slot) {
-    long startedMillis = Instant.parse(container.at("/State/StartedAt").asText()).toEpochMilli();
+    long startedMillis = Instant.parse(container.at("/State/StartedAt").asString()).toEpochMilli();
     boolean restored = startedMillis < host.path("/run/docker.pid").toFile().lastModified();
     return (restored && host.dockerVersion() == 20)
-        ? container.at("/State/Health/Status").asText().equals("healthy")
+        ? container.at("/State/Health/Status").asString().equals("healthy")
         : !Files.exists(host.path(DockerOperations.SICK + "/" + slot));
   }
 

@@ -2,7 +2,6 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
 
 /** Declares identities and connection limits on a real cluster. */
 @Tag("slow")
@@ -45,7 +45,7 @@ final class IdentityCommandTest {
     assertThat(weft(lab, 0, "identity inspect ledger"))
         .contains("lifetimeMillis: 3600000", lab.client(2).status().node());
     assertThat(lab.client(3).get("/v1/registry/changes", JsonNode.class).findValues("identity"))
-        .anyMatch(identity -> identity.path("name").asText().equals("ledger"));
+        .anyMatch(identity -> identity.path("name").asString().equals("ledger"));
     assertThat(weft(lab, 0, "export"))
         .containsSubsequence("identities:", "name: ledger", "hosts: [host1, host2]", "lifetime: ");
 

@@ -3,8 +3,6 @@ package io.weft.lab.acceptance;
 import static io.weft.lab.acceptance.AcceptanceLab.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.Families;
 import io.weft.lab.Partition;
 import io.weft.lab.acceptance.AcceptanceLab.Attached;
@@ -43,6 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Follows one cluster through faults with the CLI, the log, Chromium and Prometheus, all on host 1.
@@ -234,16 +234,16 @@ class MonitoringTest {
 
     awaitSeries("ALERTS{alertname='WeftHostUnreachable', alertstate='firing'}");
     JsonNode rules = prometheus.api("rules");
-    assertThat(rules.findValuesAsText("health")).containsOnly("ok");
+    assertThat(rules.findValuesAsString("health")).containsOnly("ok");
     // A rule on a mistyped metric would be healthy and never fire.
-    Matcher name = Pattern.compile("weft_\\w+").matcher(rules.findValuesAsText("query").toString());
+    Matcher name = Pattern.compile("weft_\\w+").matcher(rules.findValuesAsString("query").toString());
     while (name.find()) {
       awaitSeries(name.group());
     }
     List<String> panels =
         new ObjectMapper()
             .readTree(Prometheus.SHIPPED.resolve("grafana.json").toFile())
-            .findValuesAsText("expr");
+            .findValuesAsString("expr");
     assertThat(panels).isNotEmpty();
     for (String query : panels) {
       awaitSeries(

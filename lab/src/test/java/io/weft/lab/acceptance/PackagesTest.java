@@ -2,8 +2,6 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.WeftVersion;
 import io.weft.security.token.JoinToken;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The packages outside the checkout, without systemd: host 1 runs the tarball, host 2 the files of
@@ -152,9 +152,9 @@ class PackagesTest {
       assertThat(two.sh(PACKAGE + arguments + " 2>&1 || echo exit $?"))
           .contains("needs Go", "install -y", "exit 5");
     }
-    assertThat(json(two.sh("! /var/lib/opt/lib/cni/weft")).get("msg").asText())
+    assertThat(json(two.sh("! /var/lib/opt/lib/cni/weft")).get("msg").asString())
         .contains("install Go");
-    assertThat(json(two.sh("! /var/lib/opt/lib/netavark/weft create")).get("error").asText())
+    assertThat(json(two.sh("! /var/lib/opt/lib/netavark/weft create")).get("error").asString())
         .contains("install Go");
     assertThat(two.sh("find /var/lib/opt/share/doc/weft -maxdepth 1 -type f | xargs cat"))
         .doesNotContain("pkg:golang");

@@ -2,8 +2,6 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.linux.netns.NetworkNamespace;
 import io.weft.node.api.Json;
 import io.weft.testing.Prerequisite;
@@ -19,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real Prometheus with the shipped rules, in a lab host's namespace. */
 final class Prometheus implements AutoCloseable {

@@ -2,13 +2,13 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.lab.acceptance.WeftProcess.Outcome;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Round trips by the command line, among running agents. */
 @Tag("netns")
@@ -36,8 +36,8 @@ final class RttTest {
       Outcome estimated = lab.weft(host, "rtt", "host" + other, "host" + third, "-o", "json");
       assertThat(estimated.code()).as(estimated.err()).isZero();
       JsonNode answer = new ObjectMapper().readTree(estimated.out());
-      assertThat(answer.path("from").asText()).isEqualTo("host" + other);
-      assertThat(answer.path("to").asText()).isEqualTo("host" + third);
+      assertThat(answer.path("from").asString()).isEqualTo("host" + other);
+      assertThat(answer.path("to").asString()).isEqualTo("host" + third);
       assertThat(answer.path("rttMillis").asDouble()).isBetween(0.01, 60_000.0);
       assertThat(answer.path("measured").asBoolean()).isFalse();
 

@@ -3,8 +3,6 @@ package io.weft.lab.acceptance;
 import static io.weft.lab.acceptance.DockerChecks.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.weft.lab.Lab;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.lab.acceptance.StoredRelease.Listing;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Starts this build's agents on the data directories and backups of every release.
@@ -72,7 +72,7 @@ final class StoredReleasesTest {
     hosts.host(1).stopAgent();
     hosts.host(1).sh(weft + " registry restore --yes " + release.backup());
     start(List.of(1));
-    assertThat(request(1, "registry/changes", "").findValuesAsText("name"))
+    assertThat(request(1, "registry/changes", "").findValuesAsString("name"))
         .contains("h1", "h2", "h3", "h4", "h5");
     // It never started, and a silent host may be using any network after a restore.
     eventually(() -> hosts.host(1).sh("weft node revoke h5"));
@@ -213,7 +213,7 @@ final class StoredReleasesTest {
   /** Drops the elements that the recording left out. */
   private static JsonNode recordedPart(String route, JsonNode response) {
     if (route.equals("members") && response.path("members") instanceof ArrayNode members) {
-      members.removeIf(member -> !member.path("state").asText().equals("alive"));
+      members.removeIf(member -> !member.path("state").asString().equals("alive"));
     } else if (response.at("/entries/0/changes") instanceof ArrayNode changes) {
       changes.removeIf(change -> !change.hasNonNull("host"));
     }

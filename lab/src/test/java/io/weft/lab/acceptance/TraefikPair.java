@@ -2,10 +2,6 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.overlay.labels.TraefikOptions;
 import java.io.IOException;
@@ -13,6 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Two real Traefiks that see one host's containers: through the Docker provider, and through Weft.
@@ -100,13 +100,13 @@ final class TraefikPair implements AutoCloseable {
   /** The Docker provider's own guard does not show in the API. */
   private static void removeLoopGuard(ObjectNode router) {
     if (router.path("middlewares") instanceof ArrayNode middlewares) {
-      middlewares.removeIf(name -> name.asText().contains(".loop-guard"));
+      middlewares.removeIf(name -> name.asString().contains(".loop-guard"));
     }
     router.put(
         "rule",
         router
             .path("rule")
-            .asText()
+            .asString()
             .replaceFirst("^\\((.*)\\) && !Header\\(`X-Weft-Router.*", "$1"));
   }
 

@@ -2,9 +2,6 @@ package io.weft.lab.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -15,6 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Calls an agent by operation ID, and validates each exchange against the document it serves. */
 final class ValidatingClient {
@@ -38,7 +38,7 @@ final class ValidatingClient {
     for (var path : document.path("paths").properties()) {
       for (var method : path.getValue().properties()) {
         operations.put(
-            method.getValue().path("operationId").asText(),
+            method.getValue().path("operationId").asString(),
             new Definition(
                 method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
       }
@@ -70,7 +70,7 @@ final class ValidatingClient {
   }
 
   List<com.networknt.schema.Error> violations(String id, String message, JsonNode json) {
-    ObjectNode schema = definition(id).spec().requiredAt(message + SCHEMA).deepCopy();
+    ObjectNode schema = definition(id).spec().requiredAt(message + SCHEMA).asObject().deepCopy();
     schema.set("components", document.path("components"));
     return SCHEMAS.getSchema(schema.toString()).validate(json.toString(), InputFormat.JSON);
   }

@@ -84,7 +84,7 @@ final class VerifyTest {
     lab.untilAllPing(workload);
     ValidatingClient api = new ValidatingClient(lab.client(2));
     Run sampled =
-        new Run(lab.client(2), api.call("startVerification", "{'sample':2}").path("id").asText());
+        new Run(lab.client(2), api.call("startVerification", "{'sample':2}").path("id").asString());
     Run named = Run.start(lab.client(3), 60, "host1", "host2");
     try (NetworkNamespace web = NetworkNamespace.open(workload.getFirst().netns());
         Ping ping = new Ping(web)) {

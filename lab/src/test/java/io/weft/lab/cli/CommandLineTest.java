@@ -2,9 +2,6 @@ package io.weft.lab.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.weft.node.api.view.EventView;
 import io.weft.node.api.view.UserEventView;
 import io.weft.node.cli.WeftMain;
@@ -31,6 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 final class CommandLineTest {
   @TempDir Path folder = Path.of("unset");
@@ -189,7 +189,7 @@ final class CommandLineTest {
     assertThat(out).isEqualTo("gossip key 2 is being installed; check progress with 'weft keys'\n");
     assertThat(weft("keys", "rotate", "--gossip")).isEqualTo(5);
     assertThat(err).isEqualTo("weft: a rotation to gossip key 2 is under way\n");
-    while (!json("keys").at("/gossip/phase").asText().equals("steady")) {
+    while (!json("keys").at("/gossip/phase").asString().equals("steady")) {
       assertThat(json("keys").at("/gossip/epoch").asInt()).isPositive();
     }
     assertThat(weft("keys", "rotate", "--gossip")).isZero();
@@ -226,10 +226,10 @@ final class CommandLineTest {
   void aNetworkAndAnEndpointLiveAndDieByCommand() throws Exception {
     assertThat(json("network", "create", "blue", "--mtu", "1300").path("mtu").asInt())
         .isEqualTo(1300);
-    assertThat(json("network", "ls").at("/networks/0/name").asText()).isEqualTo("blue");
+    assertThat(json("network", "ls").at("/networks/0/name").asString()).isEqualTo("blue");
     String pid = Long.toString(ProcessHandle.current().pid());
     JsonNode endpoint = json("attach", "blue", "--pid", pid, "--name", "web", "--ip", "10.32.0.9");
-    assertThat(endpoint.path("ip").asText()).isEqualTo("10.32.0.9");
+    assertThat(endpoint.path("ip").asString()).isEqualTo("10.32.0.9");
     assertThat(weft("detach", "web")).isZero();
     assertThat(weft("network", "rm", "blue")).isZero();
     assertThat(weft("network", "rm", "blue")).isEqualTo(1);
@@ -238,7 +238,7 @@ final class CommandLineTest {
 
   @Test
   void attachWithoutATargetNamesTheNamespaceOfTheCaller() throws Exception {
-    assertThat(json("attach", "blue").path("name").asText())
+    assertThat(json("attach", "blue").path("name").asString())
         .isEqualTo("/proc/" + ProcessHandle.current().pid() + "/ns/net");
   }
 
@@ -291,7 +291,7 @@ final class CommandLineTest {
     assertThat(keys(event)).containsExactly("index", "time", "type", "subject", "cause", "user");
     assertThat(keys(event.at("/user")))
         .containsExactly("name", "payload", "encoding", "from", "fromId", "ltime");
-    assertThat(event.at("/user/payload").asText()).isEqualTo("v1.2");
+    assertThat(event.at("/user/payload").asString()).isEqualTo("v1.2");
     assertThat(weft("event", "big", "x".repeat(600))).isEqualTo(2);
     assertThat(err).isEqualTo("weft: it is too long\n");
     agent.emit("tunnel-up", "n2");
@@ -338,7 +338,7 @@ final class CommandLineTest {
     assertThat(out).startsWith("---\n");
     try (var documents = new YAMLMapper().readerFor(JsonNode.class).<JsonNode>readValues(out)) {
       assertThat(documents.readAll())
-          .extracting(event -> event.path("subject").asText())
+          .extracting(event -> event.path("subject").asString())
           .containsExactly("a", "b");
     }
   }
@@ -369,7 +369,7 @@ final class CommandLineTest {
   void hostIsRevokedByIdOrName() throws Exception {
     JsonNode revoked = json("node", "revoke", "host3");
     assertThat(keys(revoked)).containsExactly("node", "name", "state", "fencedBlocks");
-    assertThat(revoked.path("name").asText()).isEqualTo("host3");
+    assertThat(revoked.path("name").asString()).isEqualTo("host3");
     assertThat(weft("node", "revoke")).isEqualTo(2);
   }
 
@@ -378,7 +378,7 @@ final class CommandLineTest {
     JsonNode removed = json("node", "remove", "host3");
     assertThat(keys(removed))
         .containsExactly("node", "name", "state", "fencedBlocks", "freeAfterMillis");
-    assertThat(removed.path("name").asText()).isEqualTo("host3");
+    assertThat(removed.path("name").asString()).isEqualTo("host3");
 
     assertThat(json("voters", "set", "a", "b", "c").path("pinned")).hasSize(3);
     JsonNode automatic = json("voters", "auto", "--count", "5", "--replace-after", "30m");
@@ -522,8 +522,8 @@ final class CommandLineTest {
   @Test
   void initAndJoinPassOnWhatTheyWereGiven() throws Exception {
     assertThat(keys(json("init", "--set", "dataDir=/x"))).contains("node", "cluster", "dataDir");
-    assertThat(json("init", "--set", "dataDir=/x").path("dataDir").asText()).isEqualTo("/x");
-    assertThat(json("join", "a:1", "b:2", "--token", "id.secret.h").path("cluster").asText())
+    assertThat(json("init", "--set", "dataDir=/x").path("dataDir").asString()).isEqualTo("/x");
+    assertThat(json("join", "a:1", "b:2", "--token", "id.secret.h").path("cluster").asString())
         .isEqualTo("a:1+b:2");
     assertThat(weft("join", "a:1", "--token", "used")).isEqualTo(5);
     assertThat(weft("join", "a:1")).isEqualTo(2);
@@ -550,7 +550,7 @@ final class CommandLineTest {
 
   @Test
   void theVersionIsTheBuilds() throws Exception {
-    assertThat(json("version").path("version").asText()).matches("\\d+\\.\\d+\\.\\d+.*");
+    assertThat(json("version").path("version").asString()).matches("\\d+\\.\\d+\\.\\d+.*");
   }
 
   private static void collect(CommandLine command, List<CommandLine> into) {
@@ -560,7 +560,7 @@ final class CommandLineTest {
 
   private static List<String> keys(JsonNode object) {
     List<String> keys = new ArrayList<>();
-    object.fieldNames().forEachRemaining(keys::add);
+    keys.addAll(object.propertyNames());
     return keys;
   }
 

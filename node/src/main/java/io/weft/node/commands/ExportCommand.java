@@ -1,7 +1,5 @@
 package io.weft.node.commands;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.weft.node.api.Json;
 import io.weft.node.api.view.ManifestFile;
 import io.weft.node.backup.Backup;
@@ -15,10 +13,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 @Command(
     name = "export",
@@ -49,11 +49,9 @@ public final class ExportCommand implements Callable<Integer> {
     return ExitCodes.DONE;
   }
 
-  private static String json(String yaml) throws IOException {
-    LoaderOptions limits = new LoaderOptions();
-    limits.setCodePointLimit(Integer.MAX_VALUE);
-    return Json.line(
-            new ObjectMapper(YAMLFactory.builder().loaderOptions(limits).build()).readTree(yaml))
-        + "\n";
+  private static String json(String yaml) {
+    LoadSettings limits = LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).build();
+    var mapper = new YAMLMapper(YAMLFactory.builder().loadSettings(limits).build());
+    return Json.line(mapper.readTree(yaml)) + "\n";
   }
 }

@@ -1,6 +1,5 @@
 package io.weft.node.dashboard;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.Json;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.DnsRecordView;
@@ -41,6 +40,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Assembles the page's data from the API's views, which the command line prints too. It reads only
@@ -137,7 +137,7 @@ public record Dashboard(
     }
     ObjectNode json = Json.convert(service, ObjectNode.class);
     json.withObject("/balancer")
-        .put("health", Redaction.text(json.at("/balancer/health").asText()));
+        .put("health", Redaction.text(json.at("/balancer/health").asString()));
     return Json.convert(json, ServiceView.class);
   }
 

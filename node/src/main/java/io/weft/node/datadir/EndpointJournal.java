@@ -1,9 +1,5 @@
 package io.weft.node.datadir;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.security.files.SecretFiles;
@@ -25,6 +21,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The format of {@code endpoints.json}: JSON lines, each under a checksum. The first holds the
@@ -151,7 +152,7 @@ final class EndpointJournal {
       }
       last = LocalStateFile.state(update, last);
       endpoints.putAll(last.byId());
-      update.path("removed").forEach(id -> endpoints.remove(id.asText()));
+      update.path("removed").forEach(id -> endpoints.remove(id.asString()));
     }
     return last.with(List.copyOf(endpoints.values()));
   }
@@ -183,7 +184,7 @@ final class EndpointJournal {
       return LocalStateFile.verified(
           LocalStateFile.JSON.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(line),
           UPDATE);
-    } catch (IOException _) {
+    } catch (IOException | JacksonException _) {
       return null;
     }
   }

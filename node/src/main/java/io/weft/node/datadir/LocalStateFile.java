@@ -1,9 +1,5 @@
 package io.weft.node.datadir;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.collect.PersistentMap;
 import io.weft.linux.files.StateFiles;
 import io.weft.linux.ip.IpAddress;
@@ -36,13 +32,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A {@link LocalState} as readable JSON. A checksum prevents a corrupt address from being taken as
  * allocated.
  */
 final class LocalStateFile {
-  static final ObjectMapper JSON = new ObjectMapper();
+  /** Stored checksums cover the written bytes, in which an emoji is a pair of escapes. */
+  static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
 
   private LocalStateFile() {}
 
@@ -89,8 +98,8 @@ final class LocalStateFile {
 
   private static AddressRelease release(JsonNode node) {
     return new AddressRelease(
-        node.path("networkId").asText(),
-        IpAddress.parse(node.path("ip").asText()),
+        node.path("networkId").asString(),
+        IpAddress.parse(node.path("ip").asString()),
         node.path("sequence").asLong(),
         node.path("gateway").asBoolean());
   }
@@ -130,15 +139,15 @@ final class LocalStateFile {
 
   private static AddressClaim claim(JsonNode node) {
     return new AddressClaim(
-        node.path("networkId").asText(),
-        IpAddress.parse(node.path("ip").asText()),
+        node.path("networkId").asString(),
+        IpAddress.parse(node.path("ip").asString()),
         new Claimant(
-            Owner.Kind.valueOf(node.path("runtime").asText().toUpperCase(Locale.ROOT)),
-            node.path("id").asText(),
-            node.path("name").asText(),
+            Owner.Kind.valueOf(node.path("runtime").asString().toUpperCase(Locale.ROOT)),
+            node.path("id").asString(),
+            node.path("name").asString(),
             node.path("fixed").asBoolean(),
-            node.path("mountId").asText(),
-            node.path("hostsFile").asText()),
+            node.path("mountId").asString(),
+            node.path("hostsFile").asString()),
         node.path("sequence").asLong());
   }
 
@@ -225,7 +234,7 @@ final class LocalStateFile {
             .map(
                 route ->
                     new GatewayRole.Advertisement(
-                        IpPrefix.parseSubnet(route.path("subnet").asText()),
+                        IpPrefix.parseSubnet(route.path("subnet").asString()),
                         route.path("metric").asInt(),
                         route.path("masquerade").asBoolean(),
                         route.path("sinceMillis").asLong(),
@@ -241,7 +250,15 @@ final class LocalStateFile {
    * @throws IOException if it is corrupt
    */
   static LocalState read(byte[] bytes) throws IOException {
-    return state(verified(JSON.readTree(bytes), "state"), LocalState.NONE);
+    return state(verified(parse(bytes), "state"), LocalState.NONE);
+  }
+
+  static JsonNode parse(byte[] bytes) throws IOException {
+    try {
+      return JSON.readTree(bytes);
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   static JsonNode verified(JsonNode document, String key) throws IOException {
@@ -258,52 +275,52 @@ final class LocalStateFile {
       content.path("endpoints").forEach(node -> endpoints.add(endpoint(node)));
       List<LastGiven> given = new ArrayList<>();
       for (JsonNode node : content.path("lastGiven")) {
-        InetAddress ip = InetAddress.ofLiteral(node.path("ip").asText());
-        given.add(new LastGiven(node.path("networkId").asText(), ip));
+        InetAddress ip = InetAddress.ofLiteral(node.path("ip").asString());
+        given.add(new LastGiven(node.path("networkId").asString(), ip));
       }
       return new LocalState(endpoints, given, content.path("releaseAsked").asBoolean())
           .claiming(patched(before.claims(), content.path("claims"), LocalStateFile::claim))
           .releasing(patched(before.releases(), content.path("releases"), LocalStateFile::release))
           .returning(
               content.path("returns").valueStream().map(LocalStateFile::pendingReturn).toList());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | JacksonException e) {
       throw new IOException("invalid field value", e);
     }
   }
 
   private static ReturnRange pendingReturn(JsonNode node) {
     return new ReturnRange(
-        new NodeId(node.path("host").asText()),
-        node.path("networkId").asText(),
-        IpPrefix.parseSubnet(node.path("range").asText()),
+        new NodeId(node.path("host").asString()),
+        node.path("networkId").asString(),
+        IpPrefix.parseSubnet(node.path("range").asString()),
         node.path("fence").asLong());
   }
 
   private static LocalEndpoint endpoint(JsonNode node) {
     List<InetAddress> ips = new ArrayList<>();
-    node.path("ips").forEach(ip -> ips.add(InetAddress.ofLiteral(ip.asText())));
+    node.path("ips").forEach(ip -> ips.add(InetAddress.ofLiteral(ip.asString())));
     TreeMap<String, String> labels = new TreeMap<>();
-    node.path("labels").properties().forEach(e -> labels.put(e.getKey(), e.getValue().asText()));
+    node.path("labels").properties().forEach(e -> labels.put(e.getKey(), e.getValue().asString()));
     EndpointRecord record =
         new EndpointRecord(
-            node.path("id").asText(),
-            node.path("name").asText(),
-            node.path("networkId").asText(),
+            node.path("id").asString(),
+            node.path("name").asString(),
+            node.path("networkId").asString(),
             node.path("vni").asInt(),
             ips,
-            MacAddress.parse(node.path("mac").asText()),
+            MacAddress.parse(node.path("mac").asString()),
             labels,
             node.path("fence").asLong(),
-            node.path("aliases").valueStream().map(JsonNode::asText).toList(),
-            node.path("ports").valueStream().map(port -> PortRange.parse(port.asText())).toList(),
+            node.path("aliases").valueStream().map(JsonNode::asString).toList(),
+            node.path("ports").valueStream().map(port -> PortRange.parse(port.asString())).toList(),
             node.path("allowedAddresses")
                 .valueStream()
-                .map(cidr -> IpPrefix.parse(cidr.asText()))
+                .map(cidr -> IpPrefix.parse(cidr.asString()))
                 .toList(),
             node.has("gateway") ? role(node.path("gateway")) : null);
-    String network = node.path("network").asText();
-    String netns = node.path("netns").asText();
-    String ifName = node.path("ifName").asText();
+    String network = node.path("network").asString();
+    String netns = node.path("netns").asString();
+    String ifName = node.path("ifName").asString();
     JsonNode owner = node.path("owner");
     if (owner.isMissingNode()) { // written by 0.1.0
       return new LocalEndpoint(record, network, netns, ifName, node.path("wired").asBoolean());
@@ -313,11 +330,11 @@ final class LocalStateFile {
         network,
         netns,
         ifName,
-        Stage.valueOf(node.path("stage").asText()),
+        Stage.valueOf(node.path("stage").asString()),
         new Owner(
-            Owner.Kind.valueOf(owner.path("runtime").asText()),
-            owner.path("id").asText(),
-            owner.path("slot").asText()),
+            Owner.Kind.valueOf(owner.path("runtime").asString()),
+            owner.path("id").asString(),
+            owner.path("slot").asString()),
         new EndpointOptions(
             node.path("dns").asBoolean(),
             node.path("defaultRoute").asBoolean(),
@@ -330,15 +347,15 @@ final class LocalStateFile {
   }
 
   private static PortMapping portMapping(JsonNode node) {
-    String ip = node.path("hostIp").asText();
+    String ip = node.path("hostIp").asString();
     return new PortMapping(
-        PortRange.Protocol.valueOf(node.path("protocol").asText()),
+        PortRange.Protocol.valueOf(node.path("protocol").asString()),
         new HostPort(ip.isEmpty() ? null : IpAddress.parse(ip), node.path("hostPort").asInt()),
         node.path("port").asInt());
   }
 
   /** Computes a checksum that ignores whitespace, so that the file may be reformatted. */
-  static long checksum(JsonNode content) throws IOException {
+  static long checksum(JsonNode content) {
     ByteBuffer bytes = ByteBuffer.wrap(JSON.writeValueAsBytes(content));
     return Integer.toUnsignedLong(StateFiles.checksum(bytes));
   }

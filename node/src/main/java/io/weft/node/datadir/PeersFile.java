@@ -1,19 +1,17 @@
 package io.weft.node.datadir;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.gossip.PeerAddress;
 import io.weft.overlay.agent.control.KnownPeer;
 import io.weft.security.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Peer addresses and IDs as checksummed JSON. */
 final class PeersFile {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PEERS = "peers";
   private static final String ADDRESS = "address";
   private static final String ID = "id";
@@ -21,8 +19,8 @@ final class PeersFile {
 
   private PeersFile() {}
 
-  static byte[] write(List<KnownPeer> peers) throws IOException {
-    ObjectNode file = JSON.createObjectNode();
+  static byte[] write(List<KnownPeer> peers) {
+    ObjectNode file = LocalStateFile.JSON.createObjectNode();
     ArrayNode list = file.putArray(PEERS);
     for (KnownPeer peer : peers) {
       ObjectNode entry = list.addObject().put(ADDRESS, peer.address().toString());
@@ -31,7 +29,7 @@ final class PeersFile {
       }
     }
     file.put(CHECKSUM, LocalStateFile.checksum(list));
-    return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
+    return LocalStateFile.JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(file);
   }
 
   /**
@@ -40,7 +38,7 @@ final class PeersFile {
    * @throws IOException if the data is corrupt
    */
   static List<KnownPeer> read(byte[] bytes) throws IOException {
-    JsonNode file = JSON.readTree(bytes);
+    JsonNode file = LocalStateFile.parse(bytes);
     JsonNode list = file.path(PEERS);
     if (!list.isArray()) {
       throw new IOException("the peer list is missing");
@@ -52,10 +50,10 @@ final class PeersFile {
     try {
       for (JsonNode peer : list) {
         JsonNode address = peer.isObject() ? peer.path(ADDRESS) : peer;
-        String id = peer.path(ID).asText("");
+        String id = peer.path(ID).asString("");
         found.add(
             new KnownPeer(
-                PeerAddress.parse(address.asText()), id.isEmpty() ? null : new NodeId(id)));
+                PeerAddress.parse(address.asString("")), id.isEmpty() ? null : new NodeId(id)));
       }
     } catch (IllegalArgumentException e) {
       throw new IOException("invalid field value", e);

@@ -1,9 +1,9 @@
 package io.weft.node.firewall;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /** A snapshot of the rules in nftables and both iptables backends, without Weft's own tables. */
 public final class HostFirewall {
@@ -52,7 +52,7 @@ public final class HostFirewall {
       new NftRules(name, chains)
           .read(
               new ObjectMapper().readTree(String.join("", table.lines())), table.savedByIptables());
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       if (!table.savedByIptables()) {
         unreadable.add("table " + name + ": " + e.getMessage());
       }

@@ -1,6 +1,5 @@
 package io.weft.node.firewall;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.util.NetUtil;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.firewall.Rule.Action;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Reads one table in the format of libnftables-json(5). */
 final class NftRules {
@@ -38,21 +38,21 @@ final class NftRules {
   /** With {@code savedByIptables}, leaves out the chains that iptables-save has shown. */
   void read(JsonNode listing, boolean savedByIptables) {
     for (JsonNode item : listing.path("nftables")) {
-      JsonNode body = item.elements().next();
-      String name = body.path("name").asText();
+      JsonNode body = item.path(kind(item));
+      String name = body.path("name").asString("");
       switch (kind(item)) {
         case "set", "map" -> sets.put("@" + name, body.path("elem"));
         case "chain" -> {
           if (body.has("hook")
               && !(savedByIptables && DumpedTable.IPTABLES_CHAINS.contains(name))
-              && !body.path("type").asText().equals("nat")) {
+              && !body.path("type").asString("").equals("nat")) {
             String policy =
-                body.path("policy").asText().equals("drop") ? table + name + " policy drop" : null;
+                body.path("policy").asString("").equals("drop") ? table + name + " policy drop" : null;
             chains.add(
                 new Chains.Base(
                     table + name,
-                    body.path("family").asText(),
-                    body.path("hook").asText(),
+                    body.path("family").asString(""),
+                    body.path("hook").asString(""),
                     policy));
           }
         }
@@ -63,15 +63,15 @@ final class NftRules {
   }
 
   private void readRule(JsonNode rule) {
-    String chain = table + rule.path("chain").asText();
-    String text = chain + " handle " + rule.path("handle").asText();
+    String chain = table + rule.path("chain").asString("");
+    String text = chain + " handle " + rule.path("handle").asString("");
     List<Rule.Condition> conditions = new ArrayList<>();
     for (JsonNode statement : rule.path("expr")) {
       JsonNode body = statement.path(kind(statement));
       switch (kind(statement)) {
         case "match" ->
             conditions.add(
-                match(chain, body.path("left"), body.path("op").asText(), body.path("right")));
+                match(chain, body.path("left"), body.path("op").asString(""), body.path("right")));
         case "limit", "quota", "meter", "ct count" -> conditions.add((_, _) -> Match.MAYBE);
         case "vmap" -> {
           for (JsonNode entry : elements(body.path("data"))) {
@@ -97,7 +97,7 @@ final class NftRules {
           case "jump" -> Action.JUMP;
           case "goto" -> Action.GOTO;
           case "mangle" ->
-              statement.at("/mangle/key/meta/key").asText().equals("mark")
+              statement.at("/mangle/key/meta/key").asString("").equals("mark")
                   ? Action.MARK
                   : Action.CONTINUE;
           case "queue", "tproxy", "xt" -> Action.UNKNOWN;
@@ -109,7 +109,7 @@ final class NftRules {
             text,
             (packet, marked) -> Match.all(conditions.stream().map(c -> c.test(packet, marked))),
             action,
-            table + statement.findPath("target").asText()));
+            table + statement.findPath("target").asString("")));
   }
 
   private Rule.Condition match(String chain, JsonNode left, String operator, JsonNode right) {
@@ -128,12 +128,12 @@ final class NftRules {
   private static Object value(String chain, JsonNode expression, Packet packet, boolean marked) {
     JsonNode body = expression.path(kind(expression));
     return switch (kind(expression)) {
-      case "meta" -> meta(body.path("key").asText(), packet, marked);
-      case "payload" -> header(body.path("protocol").asText(), body.path("field").asText(), packet);
+      case "meta" -> meta(body.path("key").asString(""), packet, marked);
+      case "payload" -> header(body.path("protocol").asString(""), body.path("field").asString(""), packet);
       case "exthdr" -> body.has("field") ? Special.ABSENT : "false";
       case "fib" -> route(chain, body, packet);
       case "ct" ->
-          switch (body.path("key").asText()) {
+          switch (body.path("key").asString("")) {
             case "state" -> packet.state();
             case "status" -> packet.isTranslated() ? "dnat" : packet.isReply() ? "confirmed" : "";
             case "proto-dst" -> packet.isTranslated() ? packet.port() : Special.UNKNOWN;
@@ -173,7 +173,7 @@ final class NftRules {
   }
 
   private static Object route(String chain, JsonNode fib, Packet packet) {
-    if (fib.path("result").asText().equals("type")) {
+    if (fib.path("result").asString("").equals("type")) {
       return fib.path("flags").toString().contains("saddr")
           ? packet.sourceType()
           : packet.destinationType();
@@ -185,7 +185,7 @@ final class NftRules {
   }
 
   private Match contains(JsonNode pattern, Object value) {
-    if (pattern.isArray() || pattern.has("set") || sets.containsKey(pattern.asText())) {
+    if (pattern.isArray() || pattern.has("set") || sets.containsKey(pattern.asString(""))) {
       return Match.any(elements(pattern).valueStream().map(element -> contains(element, value)));
     }
     if (pattern.has("elem")) {
@@ -204,7 +204,7 @@ final class NftRules {
           Match.of(name.equals(Map.of(6, "tcp", 17, "udp").get(pattern.asInt())));
       default ->
           pattern.isValueNode()
-              ? Match.device(pattern.asText(), "*", value.toString())
+              ? Match.device(pattern.asString(""), "*", value.toString())
               : Match.MAYBE;
     };
   }
@@ -226,12 +226,12 @@ final class NftRules {
   }
 
   private static BigInteger number(JsonNode literal) {
-    byte[] address = NetUtil.createByteArrayFromIpAddressString(literal.asText());
-    return address == null ? new BigInteger(literal.asText()) : new BigInteger(1, address);
+    byte[] address = NetUtil.createByteArrayFromIpAddressString(literal.asString(""));
+    return address == null ? new BigInteger(literal.asString("")) : new BigInteger(1, address);
   }
 
   private JsonNode elements(JsonNode set) {
-    return set.isArray() ? set : sets.getOrDefault(set.asText(), set.path("set"));
+    return set.isArray() ? set : sets.getOrDefault(set.asString(""), set.path("set"));
   }
 
   private static String kind(JsonNode node) {

@@ -1,9 +1,6 @@
 package io.weft.node.http;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.view.ErrorView;
 import io.weft.node.api.view.SchemaName;
 import java.lang.reflect.Parameter;
@@ -15,6 +12,9 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Derives the OpenAPI 3.1 document from the operations and the records they exchange. */
 final class OpenApi {

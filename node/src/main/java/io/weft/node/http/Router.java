@@ -1,6 +1,5 @@
 package io.weft.node.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -12,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Dispatches requests to operations. Add all operations before serving. */
 public final class Router {

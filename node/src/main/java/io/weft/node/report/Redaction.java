@@ -1,10 +1,10 @@
 package io.weft.node.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Hides secrets in text that users control. Weft's own keys are never collected. */
 public final class Redaction {
@@ -43,7 +43,7 @@ public final class Redaction {
     if (node.get("labels") instanceof ObjectNode labels) {
       for (var label : List.copyOf(labels.properties())) {
         String key = label.getKey();
-        labels.put(key, needed.test(key) ? label(key, label.getValue().asText()) : MASK);
+        labels.put(key, needed.test(key) ? label(key, label.getValue().asString("")) : MASK);
       }
     }
     if (node instanceof ObjectNode event && event.path("user").isObject()) {

@@ -1,6 +1,5 @@
 package io.weft.node.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.Json;
@@ -32,6 +31,7 @@ import java.util.function.Predicate;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A zip file that describes one host. It is built from an allowlist, and copies only logs from the

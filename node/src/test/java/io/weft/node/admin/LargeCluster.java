@@ -1,6 +1,5 @@
 package io.weft.node.admin;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.api.WeftVersion;
 import io.weft.node.api.view.BackendView;
 import io.weft.node.api.view.BalancerView;
@@ -32,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import tools.jackson.databind.ObjectMapper;
 
 /** Generated data for more hosts than a lab can run. The last 30 are across a partition. */
 record LargeCluster(int hosts, String userText) implements AdminContent {

@@ -20,6 +20,7 @@ import io.weft.vxlan.desired.PortMapping;
 import io.weft.vxlan.desired.PortRange;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +94,15 @@ class EndpointJournalTest {
       byte[] bytes = Files.readAllBytes(file());
       assertThat(EndpointJournal.read(bytes)).isEqualTo(state);
     }
+  }
+
+  @Test
+  void theChecksumCoversAnEmojiAsEscapes() {
+    String escaped = "[\"\\uD83D\\uDE00\"]";
+    CRC32C stored = new CRC32C();
+    stored.update(escaped.getBytes(StandardCharsets.US_ASCII));
+    assertThat(LocalStateFile.checksum(LocalStateFile.JSON.readTree(escaped)))
+        .isEqualTo(stored.getValue());
   }
 
   @Test

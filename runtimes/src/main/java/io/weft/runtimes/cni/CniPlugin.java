@@ -1,7 +1,5 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.runtime.PodHook;
@@ -21,6 +19,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One call under the CNI specification. The executable handles VERSION and checks cniVersion. */
 record CniPlugin(
@@ -32,7 +32,7 @@ record CniPlugin(
     ObjectNode error = PluginCall.JSON.createObjectNode().put("cniVersion", LATEST);
     try {
       ObjectNode config = call.json();
-      error.put("cniVersion", config.path("cniVersion").asText(LATEST));
+      error.put("cniVersion", config.path("cniVersion").asString(LATEST));
       return new CniPlugin(containers, pods, call, config).dispatch();
     } catch (PluginException e) {
       error.put("code", e.code.number).put("msg", e.getMessage());
@@ -47,8 +47,8 @@ record CniPlugin(
   }
 
   private String dispatch() {
-    String name = config.path("name").asText("");
-    if (!config.path("name").isTextual() || !IDENTIFIER.matcher(name).matches()) {
+    String name = config.path("name").asString("");
+    if (!config.path("name").isString() || !IDENTIFIER.matcher(name).matches()) {
       throw new PluginException(Code.INVALID_CONFIG, "set \"name\" to the name of a Weft network");
     }
     switch (call.command()) {
@@ -86,7 +86,7 @@ record CniPlugin(
   }
 
   private String add(Owner owner, String name) {
-    if (!config.at("/ipam/type").asText("").isEmpty()) {
+    if (!config.at("/ipam/type").asString("").isEmpty()) {
       throw new PluginException(
           Code.UNSUPPORTED_FIELD,
           "unsupported ipam %s: Weft assigns the addresses; remove the key"
@@ -113,7 +113,7 @@ record CniPlugin(
             metadata,
             spec,
             ips(),
-            config.at("/runtimeConfig/mac").asText(call.arg("MAC")),
+            config.at("/runtimeConfig/mac").asString(call.arg("MAC")),
             enabled("resolver"),
             enabled("defaultRoute"),
             List.of());
@@ -149,12 +149,12 @@ record CniPlugin(
     }
     TreeMap<String, String> labels = new TreeMap<>();
     for (JsonNode label : config.at("/args/cni/labels")) {
-      if (label.path("key").asText("").isEmpty()) {
+      if (label.path("key").asString("").isEmpty()) {
         throw new PluginException(
             Code.INVALID_CONFIG,
             "args.cni.labels must be a list of objects with a key and a value");
       }
-      labels.put(label.path("key").asText(), label.path("value").asText(""));
+      labels.put(label.path("key").asString(""), label.path("value").asString(""));
     }
     if (!namespace.isEmpty()) {
       labels.put(WeftLabels.POD, name); // its node's probes must reach it
@@ -190,7 +190,7 @@ record CniPlugin(
     if (!(listed.isArray() || listed.isNull())
         || !listed
             .valueStream()
-            .allMatch(a -> a.path("containerID").isTextual() && a.path("ifname").isTextual())) {
+            .allMatch(a -> a.path("containerID").isString() && a.path("ifname").isString())) {
       throw new PluginException(
           Code.INVALID_CONFIG,
           "cni.dev/valid-attachments must be a list of objects with containerID and ifname");
@@ -201,7 +201,7 @@ record CniPlugin(
             .map(
                 a ->
                     new Owner(
-                        Owner.Kind.CNI, a.path("containerID").asText(), a.path("ifname").asText()))
+                        Owner.Kind.CNI, a.path("containerID").asString(""), a.path("ifname").asString("")))
             .collect(Collectors.toSet());
     ApiException failure = null;
     for (LocalEndpoint endpoint : containers.calls().endpoints(EndpointQueries::allocations)) {

@@ -1,14 +1,14 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.vxlan.desired.DeviceNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The result of a chain of plugins so far, in the caller's version of the specification. */
 final class CniResult {
@@ -25,7 +25,7 @@ final class CniResult {
     if (previous instanceof ObjectNode object) {
       result.setAll(object);
     }
-    version = config.path("cniVersion").asText();
+    version = config.path("cniVersion").asString("");
     result.put("cniVersion", version);
     if (!config.path("dns").isEmpty()) {
       result.set("dns", config.path("dns"));
@@ -87,10 +87,10 @@ final class CniResult {
     List<IpPrefix> addresses = new ArrayList<>();
     for (JsonNode ip : result.path("ips")) {
       JsonNode device = result.path("interfaces").path(ip.path("interface").asInt(-1));
-      if (device.path("name").asText().equals(ifName)
-          && !device.path("sandbox").asText().isEmpty()) {
+      if (device.path("name").asString("").equals(ifName)
+          && !device.path("sandbox").asString("").isEmpty()) {
         try {
-          addresses.add(IpPrefix.parse(ip.path("address").asText()));
+          addresses.add(IpPrefix.parse(ip.path("address").asString("")));
         } catch (IllegalArgumentException e) {
           throw new PluginException(Code.UNDECODABLE, "prevResult: " + e.getMessage());
         }
@@ -103,7 +103,7 @@ final class CniResult {
     return result
         .path("routes")
         .valueStream()
-        .anyMatch(route -> route.path("dst").asText().equals(anywhere(ipv6)));
+        .anyMatch(route -> route.path("dst").asString("").equals(anywhere(ipv6)));
   }
 
   private static String anywhere(boolean ipv6) {

@@ -1,6 +1,5 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ffi.Errno;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpAddress;
@@ -37,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** Attaches and releases the containers of both plugins. */
 record Containers(

@@ -1,8 +1,5 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
@@ -21,6 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One call under netavark's plugin API 1.0.0, which podman 5 uses. */
 record NetavarkPlugin(Containers containers, ObjectNode input) {
@@ -54,8 +54,8 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
   private JsonNode create() {
     input
         .path("options")
-        .fieldNames()
-        .forEachRemaining(
+        .propertyNames()
+        .forEach(
             key -> {
               if (!List.of("network", "socket", "resolver").contains(key)
                   && !(key.equals("labels") && flag(input, key).orElse(false))
@@ -74,7 +74,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
             .map(IpPrefix::toString)
             .toList();
     for (JsonNode given : input.path("subnets")) {
-      if (!subnets.contains(given.path("subnet").asText())
+      if (!subnets.contains(given.path("subnet").asString(""))
           || given.hasNonNull("gateway")
           || given.hasNonNull("lease_range")) {
         throw invalid(
@@ -91,7 +91,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
         .put("ipv6_enabled", network.subnet6() != null)
         .put(
             "internal",
-            input.path("internal").asBoolean() || network.kind() == NetworkKind.INTERNAL);
+            input.path("internal").asBoolean(false) || network.kind() == NetworkKind.INTERNAL);
   }
 
   private static Optional<Boolean> flag(JsonNode config, String option) {
@@ -99,7 +99,7 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     if (value.isMissingNode()) {
       return Optional.empty();
     }
-    return switch (value.asText()) {
+    return switch (value.asString("")) {
       case "true" -> Optional.of(true);
       case "false" -> Optional.of(false);
       default -> throw invalid("the option " + option + " must be true or false");
@@ -120,12 +120,12 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
           .forEach(
               option ->
                   labels.put(
-                      option.getKey().substring(LABEL.length()), option.getValue().asText()));
+                      option.getKey().substring(LABEL.length()), option.getValue().asString("")));
     }
 
     Metadata metadata =
         new Metadata(
-            input.path("container_name").asText(""),
+            input.path("container_name").asString(""),
             labels,
             PluginCall.texts(options.path("aliases")),
             List.of());
@@ -138,9 +138,9 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
                 metadata,
                 spec,
                 PluginCall.texts(options.path("static_ips")),
-                options.path("static_mac").asText(""),
+                options.path("static_mac").asString(""),
                 resolver,
-                !input.at("/network/internal").asBoolean(),
+                !input.at("/network/internal").asBoolean(false),
                 ports()));
     ObjectNode status = PluginCall.JSON.createObjectNode();
     if (resolver && !ownDns) { // given a name server, podman drops the user's
@@ -164,17 +164,17 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     List<PortMapping> ports = new ArrayList<>();
     try {
       for (JsonNode given : input.path("port_mappings")) {
-        String ip = given.path("host_ip").asText("");
+        String ip = given.path("host_ip").asString("");
         IpAddress address = ip.isEmpty() ? null : IpAddress.parse(ip);
-        for (String protocol : given.path("protocol").asText().split(",", -1)) {
-          for (int i = 0; i < Math.max(1, given.path("range").asInt()); i++) {
+        for (String protocol : given.path("protocol").asString("").split(",", -1)) {
+          for (int i = 0; i < Math.max(1, given.path("range").asInt(0)); i++) {
             if (ports.size() == MAX_PORTS) {
               throw invalid("a container may publish at most " + MAX_PORTS + " ports");
             }
             PortRange outer =
-                PortRange.parse(protocol + "/" + (given.path("host_port").asInt() + i));
+                PortRange.parse(protocol + "/" + (given.path("host_port").asInt(0) + i));
             PortRange inner =
-                PortRange.parse(protocol + "/" + (given.path("container_port").asInt() + i));
+                PortRange.parse(protocol + "/" + (given.path("container_port").asInt(0) + i));
             ports.add(
                 new PortMapping(
                     outer.protocol(), new HostPort(address, outer.first()), inner.first()));
@@ -190,12 +190,12 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
   private Network network(JsonNode config) {
     return containers
         .calls()
-        .network(config.at("/options/network").asText(config.path("name").asText()));
+        .network(config.at("/options/network").asString(config.path("name").asString("")));
   }
 
   private Owner owner() {
-    String id = input.path("container_id").asText("");
-    String ifName = input.at("/network_options/interface_name").asText("");
+    String id = input.path("container_id").asString("");
+    String ifName = input.at("/network_options/interface_name").asString("");
     if (id.isEmpty() || !DeviceNames.isInterfaceName(ifName)) {
       throw invalid("the input needs a container_id and a valid network_options.interface_name");
     }

@@ -1,16 +1,17 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One run of the plugin executable. It arrives as these fields in order, separated by NUL.
@@ -28,7 +29,7 @@ record PluginCall(
     String args,
     String input) {
   static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+      JsonMapper.builder().disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8).build();
   private static final int FIELDS = 7;
 
   static PluginCall parse(byte[] body) {
@@ -45,7 +46,7 @@ record PluginCall(
       if (JSON.readTree(input) instanceof ObjectNode object) {
         return object;
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new PluginException(
           Code.UNDECODABLE, "the input is not valid JSON: " + e.getOriginalMessage());
     }
@@ -62,7 +63,7 @@ record PluginCall(
   }
 
   static List<String> texts(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
+    return array.valueStream().map(item -> item.asString("")).toList();
   }
 
   /** The response is the exit status as one digit, then the standard output. */

@@ -1,13 +1,13 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Reads podman's store through the plugin executable. A command without a result ends the call with
@@ -70,16 +70,16 @@ final class Podman {
     }
     JsonNode result = results.next();
     // Warnings may precede podman's error, and a hint may follow it.
-    List<String> lines = result.path("error").asText().lines().toList();
+    List<String> lines = result.path("error").asString("").lines().toList();
     error =
         lines.stream()
             .filter(line -> line.startsWith("Error: "))
             .findFirst()
             .orElse(String.join(" ", lines));
     try {
-      JsonNode output = PluginCall.JSON.readTree(result.path("output").asText());
+      JsonNode output = PluginCall.JSON.readTree(result.path("output").asString(""));
       return output.isArray() ? output.path(0) : output;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       error = "podman's output is not JSON";
       return MissingNode.getInstance();
     }

@@ -1,7 +1,5 @@
 package io.weft.runtimes.cni;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.overlay.registry.PolicyLabels;
 import java.util.ArrayList;
@@ -13,6 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The part of a container's specification that podman does not pass to its plugins.
@@ -100,7 +100,7 @@ record PodmanSpec(
         PluginCall.texts(details.at("/HostConfig/Dns")),
         PluginCall.texts(details.at("/HostConfig/ExtraHosts")),
         true,
-        details.path("ResolvConfPath").asText());
+        details.path("ResolvConfPath").asString(""));
   }
 
   /** The labels of an inspected container, and those of the pod whose network it holds. */
@@ -113,8 +113,8 @@ record PodmanSpec(
             config.path("Labels"),
             details.path("Image"),
             flags(config.path("CreateCommand"), config.path("Cmd")));
-    if (details.path("IsInfra").asBoolean()) {
-      JsonNode pod = podman.read("pod", "inspect", "--", details.path("Pod").asText());
+    if (details.path("IsInfra").asBoolean(false)) {
+      JsonNode pod = podman.read("pod", "inspect", "--", details.path("Pod").asString(""));
       error = pod.isObject() ? "" : podman.error();
       labels.putAll(WeftLabels.markInherited(strings(pod.path("Labels")), Map.of()));
     }
@@ -131,9 +131,9 @@ record PodmanSpec(
             .map(label -> label.split("=", 2)[0])
             .collect(Collectors.toSet());
     Map<String, String> image = new HashMap<>();
-    if (!typed.containsAll(merged.keySet()) && !imageId.asText().isEmpty()) {
+    if (!typed.containsAll(merged.keySet()) && !imageId.asString("").isEmpty()) {
       JsonNode found =
-          podman.read("image", "inspect", "--format", "{{json .Labels}}", "--", imageId.asText());
+          podman.read("image", "inspect", "--format", "{{json .Labels}}", "--", imageId.asString(""));
       image.putAll(found.isMissingNode() ? merged : strings(found));
       image.keySet().removeAll(typed);
     }
@@ -143,7 +143,7 @@ record PodmanSpec(
   private static Map<String, String> strings(JsonNode object) {
     return object
         .propertyStream()
-        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().asText()));
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().asString("")));
   }
 
   /** The command that created the container, without the container's own arguments. */

@@ -34,6 +34,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /**
  * Keeps the labels of podman containers that their endpoints lack, and adds each as soon as
@@ -175,7 +176,7 @@ final class SavedLabels {
   private static PodmanLabels read(Path file) {
     try {
       return PluginCall.JSON.readValue(file.toFile(), PodmanLabels.class);
-    } catch (IOException _) {
+    } catch (JacksonException _) {
       return new PodmanLabels(new TreeMap<>(), null, file + " is damaged");
     }
   }

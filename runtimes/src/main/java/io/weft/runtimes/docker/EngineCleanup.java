@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.hostnet.router.DockerRouter;
 import io.weft.node.api.ApiException;
 import io.weft.node.datadir.DirectoryLock;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Prepares the engine to run without the agent. The engine waits 15 s for each call that it cannot
@@ -195,7 +195,7 @@ record EngineCleanup(WeftConfig.Docker config, Engine engine, Bindings bindings)
   private void disconnectAll(EngineNetwork network) throws IOException {
     for (JsonNode endpoint : engine.endpoints(network.id(), Engine.TIMEOUT_MILLIS)) {
       try {
-        engine.disconnect(network.id(), endpoint.path("Name").asText());
+        engine.disconnect(network.id(), endpoint.path("Name").asString(""));
       } catch (ApiException _) {
         // It has stopped meanwhile. If not, the network's removal fails and names it.
       }

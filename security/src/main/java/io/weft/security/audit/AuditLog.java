@@ -1,10 +1,5 @@
 package io.weft.security.audit;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.security.files.SecretFiles;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +21,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A hash-chained log of security decisions, in JSON Lines with the keys {@code index}, {@code
@@ -42,7 +45,14 @@ public final class AuditLog implements AutoCloseable {
 
   private static final int USUAL_LINE_BYTES = 256;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Stored hashes cover the written bytes, in which an emoji is a pair of escapes. */
+  private static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
 
   private final FileChannel channel;
   private final InstantSource clock;
@@ -174,7 +184,7 @@ public final class AuditLog implements AutoCloseable {
     if (entry == null) {
       throw new DamagedException("the last line of " + file + " is not an audit log entry");
     }
-    return new Link(entry.path("index").asLong() + 1, entry.path("hash").asText());
+    return new Link(entry.path("index").asLong(0) + 1, entry.path("hash").asString(""));
   }
 
   /** The position after the last entry that was written to the file. */
@@ -209,17 +219,17 @@ public final class AuditLog implements AutoCloseable {
    */
   public synchronized void append(String event, Map<String, String> details) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL_LINE_BYTES);
-    try (JsonGenerator entry = JSON.getFactory().createGenerator(bytes)) {
+    try (JsonGenerator entry = JSON.createGenerator(bytes)) {
       entry.writeStartObject();
-      entry.writeNumberField("index", next.index());
-      entry.writeStringField("time", clock.instant().toString());
-      entry.writeStringField("event", event);
-      entry.writeObjectFieldStart("details");
+      entry.writeNumberProperty("index", next.index());
+      entry.writeStringProperty("time", clock.instant().toString());
+      entry.writeStringProperty("event", event);
+      entry.writeObjectPropertyStart("details");
       for (var detail : new TreeMap<>(details).entrySet()) {
-        entry.writeStringField(detail.getKey(), detail.getValue());
+        entry.writeStringProperty(detail.getKey(), detail.getValue());
       }
       entry.writeEndObject();
-      entry.writeStringField("previous", next.previous());
+      entry.writeStringProperty("previous", next.previous());
       entry.writeEndObject();
     }
     byte[] content = bytes.toByteArray();
@@ -269,7 +279,7 @@ public final class AuditLog implements AutoCloseable {
     JsonNode entry = parse(line);
     return entry == null
         ? null
-        : new Link(entry.path("index").asLong(), entry.path("previous").asText());
+        : new Link(entry.path("index").asLong(0), entry.path("previous").asString(""));
   }
 
   /**
@@ -294,14 +304,14 @@ public final class AuditLog implements AutoCloseable {
           // Duplicate keys or trailing text could mislead a reader, yet leave the hash unchanged.
           return new Verification.Broken(line + 1, "it is not in canonical form");
         }
-        String hash = object.path("hash").asText();
+        String hash = object.path("hash").asString("");
         object.remove("hash");
         long index = start.index() + line;
         if (object.path("index").asLong(-1) != index) {
           return new Verification.Broken(
-              line + 1, "its index is " + object.path("index").asText() + ", not " + index);
+              line + 1, "its index is " + object.path("index").asString("") + ", not " + index);
         }
-        if (!object.path("previous").asText().equals(expected)) {
+        if (!object.path("previous").asString("").equals(expected)) {
           return new Verification.Broken(line + 1, "it does not chain to the previous line");
         }
         if (!hash.equals(hash(JSON.writeValueAsBytes(object)))) {
@@ -324,8 +334,8 @@ public final class AuditLog implements AutoCloseable {
   private static @Nullable JsonNode parse(String line) {
     try {
       JsonNode entry = line.length() > MAX_LINE_BYTES ? null : JSON.readTree(line);
-      return entry != null && entry.path("hash").isTextual() ? entry : null;
-    } catch (JsonProcessingException e) {
+      return entry != null && entry.path("hash").isString() ? entry : null;
+    } catch (JacksonException e) {
       return null;
     }
   }

@@ -65,6 +65,7 @@ class AuditLogTest {
     try (AuditLog log = AuditLog.open(file, CLOCK)) {
       log.record("join-refused", Map.of("subject", "\uD83D\uDE00"));
     }
+    assertThat(Files.readString(file)).contains("\\uD83D\\uDE00");
     assertThat(AuditLog.verify(file)).isInstanceOf(Verification.Intact.class);
   }
 

@@ -1,6 +1,5 @@
 package io.weft.simulator.checker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that no address or block is assigned twice and no acknowledged endpoint is lost.
@@ -60,7 +60,7 @@ public final class AddressChecker implements Checker {
   }
 
   private static String text(JsonNode node, String key) {
-    return node.path(key).asText();
+    return node.path(key).asString("");
   }
 
   private static final class Findings {

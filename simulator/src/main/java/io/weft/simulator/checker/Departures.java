@@ -1,6 +1,5 @@
 package io.weft.simulator.checker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /** Excuses the endpoints of hosts that leave or are removed. */
 final class Departures {
@@ -35,9 +35,9 @@ final class Departures {
       } else {
         lines.add(line);
         for (JsonNode node : value.path(AddressCalls.PARTING)) {
-          if (parted.add(node.asText())) {
+          if (parted.add(node.asString(""))) {
             attached.stream()
-                .filter(endpoint -> host(endpoint).equals(node.asText()))
+                .filter(endpoint -> host(endpoint).equals(node.asString("")))
                 .map(e -> at(line, "parting", OperationType.INVOKE, AddressCalls.DETACH, e))
                 .forEach(lines::add);
           }
@@ -48,7 +48,7 @@ final class Departures {
   }
 
   private static String host(JsonNode endpoint) {
-    return endpoint.path("host").asText();
+    return endpoint.path("host").asString("");
   }
 
   private static Operation at(

@@ -1,6 +1,5 @@
 package io.weft.simulator.checker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that leases follow their fencing tokens.
@@ -55,10 +55,10 @@ public final class FenceChecker implements Checker {
       }
       checked++;
       for (JsonNode shown : value.path("leases")) {
-        String block = shown.path("network").asText() + " " + shown.path("block").asText();
-        String holder = shown.path("holder").asText();
+        String block = shown.path("network").asString("") + " " + shown.path("block").asString("");
+        String holder = shown.path("holder").asString("");
         Lease lease =
-            new Lease(shown.path("fence").asLong(), !shown.path("state").asText().equals("held"));
+            new Lease(shown.path("fence").asLong(0), !shown.path("state").asString("").equals("held"));
         String name = block + " under fence " + lease.fence();
         String other = lease.ended() ? null : holders.putIfAbsent(name, holder);
         if (other != null && !other.equals(holder) && reported.add(name)) {
@@ -73,7 +73,7 @@ public final class FenceChecker implements Checker {
               new Verdict.Violation(
                   "INV-IPAM-2",
                   line.timeNanos(),
-                  value.path("observer").asText()
+                  value.path("observer").asString("")
                       + " shows "
                       + name
                       + ", which had already ended"));

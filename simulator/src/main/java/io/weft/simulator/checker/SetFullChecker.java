@@ -1,6 +1,5 @@
 package io.weft.simulator.checker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.history.AddressCalls;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks INV-SYN-1 for a network's endpoints, like Jepsen's set-full. An endpoint is expected in
@@ -70,18 +70,18 @@ public final class SetFullChecker implements Checker {
       if (is(line, OperationType.INVOKE, AddressCalls.SHOWN)) {
         began.put(line.process(), line.timeNanos());
       } else if (value != null && is(line, OperationType.OK, AddressCalls.ATTACH)) {
-        acknowledged.put(value.path("id").asText(), line.timeNanos());
+        acknowledged.put(value.path("id").asString(""), line.timeNanos());
       } else if (value != null && is(line, OperationType.INVOKE, AddressCalls.DETACH)) {
-        detaching.add(value.path("id").asText()); // perhaps before it is acknowledged
+        detaching.add(value.path("id").asString("")); // perhaps before it is acknowledged
       } else if (value != null && is(line, OperationType.OK, AddressCalls.SHOWN)) {
         long readNanos = began.getOrDefault(line.process(), 0L);
         Map<String, Long> missed = new TreeMap<>(acknowledged);
         missed.keySet().removeAll(detaching);
         missed.values().removeIf(since -> since >= readNanos);
         missed.keySet().forEach(id -> unstable.putIfAbsent(id, 0L));
-        value.path("ids").forEach(id -> missed.remove(id.asText()));
+        value.path("ids").forEach(id -> missed.remove(id.asString("")));
         missed.forEach((id, since) -> unstable.merge(id, readNanos - since, Math::max));
-        lastMissed.put(value.path("observer").asText(), missed.keySet());
+        lastMissed.put(value.path("observer").asString(""), missed.keySet());
       }
     }
     List<Fate> fates = new ArrayList<>();

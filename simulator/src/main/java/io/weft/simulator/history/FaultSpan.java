@@ -1,13 +1,13 @@
 package io.weft.simulator.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * One fault in a history, from the start of its injection until its verified removal.
@@ -109,13 +109,13 @@ public record FaultSpan(List<Operation> lines) {
 
   /** The fault's kind, such as "kill-leader". */
   public String kind() {
-    return value(lines.getFirst()).path(STRIKES).asText(f());
+    return value(lines.getFirst()).path(STRIKES).asString(f());
   }
 
   /** The hosts named by its injection or removal. */
   public List<String> hosts() {
     List<String> named = new ArrayList<>();
-    lines.forEach(line -> value(line).path("hosts").forEach(host -> named.add(host.asText())));
+    lines.forEach(line -> value(line).path("hosts").forEach(host -> named.add(host.asString(""))));
     return named.stream().distinct().toList();
   }
 
@@ -192,7 +192,7 @@ public record FaultSpan(List<Operation> lines) {
 
   private static boolean names(JsonNode hosts, String host) {
     for (JsonNode each : hosts) {
-      if (each.asText().equals(host)) {
+      if (each.asString("").equals(host)) {
         return true;
       }
     }

@@ -1,12 +1,5 @@
 package io.weft.simulator.history;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Histories as JSON lines: {@code index, time, process, type, f, value, error}, in this order.
@@ -29,10 +28,7 @@ public final class HistoryCodec {
   public static final int MAX_OPERATIONS = 10_000_000;
 
   private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
+      JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private HistoryCodec() {}
 
@@ -59,7 +55,7 @@ public final class HistoryCodec {
     JsonNode node;
     try {
       node = JSON.readTree(line);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw bad(lineNumber, "is not a JSON object: " + e.getOriginalMessage());
     }
     if (!node.isObject()) {
@@ -79,7 +75,7 @@ public final class HistoryCodec {
         type,
         text(node, "f", lineNumber),
         value == null || value.isNull() ? null : value,
-        error == null || error.isNull() ? null : error.asText());
+        error == null || error.isNull() ? null : error.asString(""));
   }
 
   /** Creates or replaces a history file. */
@@ -163,10 +159,10 @@ public final class HistoryCodec {
 
   private static String text(JsonNode node, String key, int lineNumber) {
     JsonNode value = node.get(key);
-    if (value == null || !value.isTextual() || value.asText().isEmpty()) {
+    if (value == null || !value.isString() || value.asString().isEmpty()) {
       throw bad(lineNumber, "has no text under '" + key + "'");
     }
-    return value.asText();
+    return value.asString();
   }
 
   private static long number(JsonNode node, String key, int lineNumber) {

@@ -1,10 +1,10 @@
 package io.weft.simulator.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Records a history in arrival order. Thread-safe; each client needs its own process ID. */
 public final class HistoryRecorder {

@@ -1,13 +1,13 @@
 package io.weft.simulator.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One host's membership view: the result of the operation {@value #F}.
@@ -34,13 +34,13 @@ public record MembersRead(String observer, SortedMap<String, String> states) {
 
   /** Parses an operation's value; empty if it is not a membership view. */
   public static Optional<MembersRead> of(@Nullable JsonNode value) {
-    if (value == null || !value.path("observer").isTextual() || !value.path("members").isObject()) {
+    if (value == null || !value.path("observer").isString() || !value.path("members").isObject()) {
       return Optional.empty();
     }
     SortedMap<String, String> states = new TreeMap<>();
     for (var entry : value.path("members").properties()) {
-      states.put(entry.getKey(), entry.getValue().asText());
+      states.put(entry.getKey(), entry.getValue().asString(""));
     }
-    return Optional.of(new MembersRead(value.path("observer").asText(), states));
+    return Optional.of(new MembersRead(value.path("observer").asString(""), states));
   }
 }

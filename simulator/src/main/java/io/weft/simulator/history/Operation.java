@@ -1,8 +1,8 @@
 package io.weft.simulator.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.security.PublicApi;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One line of a history.

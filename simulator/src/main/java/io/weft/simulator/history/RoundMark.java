@@ -1,9 +1,9 @@
 package io.weft.simulator.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A round's first operation, which lists the running, connected hosts so that the round can be
@@ -27,7 +27,7 @@ public final class RoundMark {
 
   /** The history's round number; 0 if it has none. */
   public static int number(List<Operation> history) {
-    return value(history).path(ROUND).asInt();
+    return value(history).path(ROUND).asInt(0);
   }
 
   /** The history's number of hosts. */

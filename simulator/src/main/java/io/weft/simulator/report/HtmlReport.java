@@ -1,10 +1,5 @@
 package io.weft.simulator.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.gossip.testing.CheapSigner;
 import io.weft.simulator.fleet.RunResult;
 import io.weft.simulator.scenario.Invariants;
@@ -18,6 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Renders a run as a self-contained HTML file. */
 public final class HtmlReport {
@@ -72,7 +72,7 @@ public final class HtmlReport {
           .replace(HISTORY_MARK, template(HISTORY_SCRIPT).replace("\nexport ", "\n"))
           .replace(TITLE_MARK, title)
           .replace(DATA_MARK, json);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException("cannot serialize as JSON", e);
     }
   }

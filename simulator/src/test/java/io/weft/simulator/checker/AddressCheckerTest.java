@@ -2,14 +2,14 @@ package io.weft.simulator.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.simulator.checker.Verdict.Outcome;
 import io.weft.simulator.history.HistoryRecorder;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Known-good and known-bad histories; hosts a and b hold 10.0.0.0/30 and 10.0.0.4/30. */
 class AddressCheckerTest {
@@ -24,7 +24,7 @@ class AddressCheckerTest {
   private static JsonNode json(String text) {
     try {
       return new JsonMapper().readTree(text.replace('\'', '"'));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException(text, e);
     }
   }

@@ -1,8 +1,5 @@
 package io.weft.chaos.sim.cli;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.weft.simulator.fleet.RunObserver;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -11,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Writes a run's events as JSON Lines, with {@code time} in virtual nanoseconds. */
 final class TraceFile implements RunObserver, AutoCloseable {
@@ -18,24 +18,23 @@ final class TraceFile implements RunObserver, AutoCloseable {
   private long index;
 
   TraceFile(Path file) throws IOException {
-    out = new JsonFactory().createGenerator(new BufferedOutputStream(Files.newOutputStream(file)));
-    out.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
+    out =
+        new JsonMapper()
+            .writer()
+            .withRootValueSeparator("\n")
+            .createGenerator(new BufferedOutputStream(Files.newOutputStream(file)));
   }
 
-  private interface Fields {
-    void write() throws IOException;
-  }
-
-  private void line(long atNanos, String type, Fields fields) {
+  private void line(long atNanos, String type, Runnable fields) {
     try {
       out.writeStartObject();
-      out.writeNumberField("index", index++);
-      out.writeNumberField("time", atNanos);
-      out.writeStringField("type", type);
-      fields.write();
+      out.writeNumberProperty("index", index++);
+      out.writeNumberProperty("time", atNanos);
+      out.writeStringProperty("type", type);
+      fields.run();
       out.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException("the trace cannot be written", e);
+    } catch (JacksonIOException e) {
+      throw new UncheckedIOException("the trace cannot be written", e.getCause());
     }
   }
 
@@ -45,9 +44,9 @@ final class TraceFile implements RunObserver, AutoCloseable {
         atNanos,
         "event",
         () -> {
-          out.writeStringField("kind", kind);
-          out.writeNumberField("host", host);
-          out.writeStringField("detail", detail);
+          out.writeStringProperty("kind", kind);
+          out.writeNumberProperty("host", host);
+          out.writeStringProperty("detail", detail);
         });
   }
 
@@ -57,10 +56,10 @@ final class TraceFile implements RunObserver, AutoCloseable {
         atNanos,
         "view",
         () -> {
-          out.writeNumberField("host", host);
-          out.writeObjectFieldStart("members");
+          out.writeNumberProperty("host", host);
+          out.writeObjectPropertyStart("members");
           for (Map.Entry<Integer, String> entry : new TreeMap<>(statesOfOthers).entrySet()) {
-            out.writeStringField(String.valueOf(entry.getKey()), entry.getValue());
+            out.writeStringProperty(String.valueOf(entry.getKey()), entry.getValue());
           }
           out.writeEndObject();
         });
@@ -72,9 +71,9 @@ final class TraceFile implements RunObserver, AutoCloseable {
         atNanos,
         "fault",
         () -> {
-          out.writeNumberField("until", untilNanos);
-          out.writeStringField("kind", kind);
-          out.writeStringField("detail", detail);
+          out.writeNumberProperty("until", untilNanos);
+          out.writeStringProperty("kind", kind);
+          out.writeStringProperty("detail", detail);
         });
   }
 
@@ -84,16 +83,19 @@ final class TraceFile implements RunObserver, AutoCloseable {
         atNanos,
         "message",
         () -> {
-          out.writeNumberField("from", from);
-          out.writeNumberField("to", to);
-          out.writeStringField("channel", channel);
-          out.writeNumberField("bytes", bytes);
+          out.writeNumberProperty("from", from);
+          out.writeNumberProperty("to", to);
+          out.writeStringProperty("channel", channel);
+          out.writeNumberProperty("bytes", bytes);
         });
   }
 
   @Override
   public void close() throws IOException {
-    out.writeRaw('\n');
-    out.close();
+    try (out) {
+      out.writeRaw('\n');
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    }
   }
 }

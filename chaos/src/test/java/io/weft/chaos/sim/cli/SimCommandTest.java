@@ -2,8 +2,6 @@ package io.weft.chaos.sim.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.cli.WeftMain;
 import io.weft.simulator.history.HistoryCodec;
 import io.weft.simulator.history.Operation;
@@ -27,6 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The commands as a user types them. */
 class SimCommandTest {
@@ -85,8 +85,7 @@ class SimCommandTest {
     Answer again =
         weft("sim", "run", file, "--seed", "7", "-o", "json", "--trace", folder + "/t.jsonl");
     assertThat(first.code()).as(first.out() + first.err()).isZero();
-    assertThat(first.json().fieldNames())
-        .toIterable()
+    assertThat(first.json().propertyNames())
         .contains(
             "scenario",
             "seed",
@@ -97,7 +96,7 @@ class SimCommandTest {
             "violations",
             "sometimes",
             "report");
-    assertThat(first.json().path("scenario").asText()).isEqualTo("small");
+    assertThat(first.json().path("scenario").asString()).isEqualTo("small");
     assertThat(again.json().path("traceHash")).isEqualTo(first.json().path("traceHash"));
     assertThat(Path.of(report))
         .content()
@@ -328,7 +327,7 @@ class SimCommandTest {
 
   @Test
   void the_library_is_listed_and_a_drawn_scenario_can_be_shown() throws IOException {
-    assertThat(weft("sim", "list", "-o", "json").json().path("scenarios").findValuesAsText("name"))
+    assertThat(weft("sim", "list", "-o", "json").json().path("scenarios").findValuesAsString("name"))
         .contains("minority-keeps-working", "random");
     String shown = weft("sim", "show", "random", "--seed", "5").out();
     assertThat(shown).contains("seed: 5").contains("faults:").doesNotContain("random:");
@@ -380,9 +379,8 @@ class SimCommandTest {
                 "--seeds=1..2",
                 "--csv=" + csv)
             .path("variants");
-    assertThat(variants.at("/0/config/hosts").asText()).isEqualTo("[a,b,c]");
-    assertThat(variants.at("/0/rates/commits").fieldNames())
-        .toIterable()
+    assertThat(variants.at("/0/config/hosts").asString()).isEqualTo("[a,b,c]");
+    assertThat(variants.at("/0/rates/commits").propertyNames())
         .containsExactly("mean", "p95", "worst", "runs");
     assertThat(variants.at("/0/measures/detectionSeconds/never").asInt()).isEqualTo(2);
     assertThat(variants.at("/0/measures/writeAvailabilityPercent/min").asDouble()).isEqualTo(100);
@@ -397,7 +395,7 @@ class SimCommandTest {
         .contains("\n100ms,\"[a,b,c]\",1,0,inf,");
 
     JsonNode run = variants.at("/1/runs/1");
-    String replay = run.path("replay").asText().replace("'", "").substring("weft ".length());
+    String replay = run.path("replay").asString().replace("'", "").substring("weft ".length());
     assertThat(weftJson(replay.split(" ", -1)).path("traceHash")).isEqualTo(run.path("traceHash"));
   }
 
@@ -448,13 +446,13 @@ class SimCommandTest {
       "sim", "rapid", "--members", "20", "--sick", "2", "--seconds", "20", "--presets", "weft"
     };
     JsonNode all = weftJson(rapid);
-    assertThat(all.path("rows").findValuesAsText("fault"))
+    assertThat(all.path("rows").findValuesAsString("fault"))
         .containsExactly("crash", "flip-flop", "ingress-loss");
     String[] endpoints = {
       "sim", "endpoints", "--hosts", "5", "--seconds", "20", "--seeds", "1..2", "--loss", "0,5"
     };
     JsonNode changes = weftJson(endpoints);
-    assertThat(changes.path("rows").findValuesAsText("lossPercent")).containsExactly("0.0", "5.0");
+    assertThat(changes.path("rows").findValuesAsString("lossPercent")).containsExactly("0.0", "5.0");
     for (JsonNode row : changes.path("rows")) {
       assertThat(row.path("changes").asInt()).isPositive();
       assertThat(row.path("missing").asInt(-1)).isZero();

@@ -2,8 +2,6 @@ package io.weft.chaos.sim.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.node.cli.WeftMain;
 import io.weft.testing.Browser;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 final class WhatIfCommandTest {
   private static final String SHOP =
@@ -85,8 +85,8 @@ final class WhatIfCommandTest {
                     "--only=b,c",
                     "-ojson"));
     assertThat(json.at("/baseline/notes").toString()).contains("Already down: d.");
-    assertThat(json.findValuesAsText("verdict")).containsExactly("outage", "unaffected");
-    assertThat(json.at("/predictions/0/loss/name").asText()).isEqualTo("c");
+    assertThat(json.findValuesAsString("verdict")).containsExactly("outage", "unaffected");
+    assertThat(json.at("/predictions/0/loss/name").asString()).isEqualTo("c");
     assertThat(json.at("/predictions/0/impact/quorum/permanent").asBoolean()).isTrue();
     assertThat(json.at("/predictions/0/impact/pairs").toString()).isEqualTo("[]");
   }

@@ -2,7 +2,6 @@ package io.weft.lab.acceptance.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.hostnet.policy.KernelSupport;
 import io.weft.lab.acceptance.policy.PolicyRig.Pod;
 import io.weft.linux.ip.IpAddress;
@@ -22,6 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Compares real packets and {@link PolicyEvaluator} with {@link SpecOracle}, as policies and labels

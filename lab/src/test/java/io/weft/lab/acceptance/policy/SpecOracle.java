@@ -1,12 +1,12 @@
 package io.weft.lab.acceptance.policy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * NetworkPolicy as the Kubernetes API reference describes it, evaluated on the manifests' JSON. It
@@ -60,7 +60,7 @@ final class SpecOracle {
         ? ingress || !spec.path("egress").isEmpty()
         : types
             .valueStream()
-            .anyMatch(type -> type.asText().equals(ingress ? "Ingress" : "Egress"));
+            .anyMatch(type -> type.asString().equals(ingress ? "Ingress" : "Egress"));
   }
 
   private static boolean emptyOrAny(JsonNode list, Predicate<JsonNode> test) {
@@ -69,11 +69,11 @@ final class SpecOracle {
 
   private static boolean matchesPort(JsonNode entry, Connection c) {
     JsonNode port = entry.path("port");
-    if (!entry.path("protocol").asText("TCP").equals(c.protocol())) {
+    if (!entry.path("protocol").asString("TCP").equals(c.protocol())) {
       return false;
     }
-    if (port.isTextual()) {
-      return (c.protocol() + "/" + c.port()).equals(c.to().ports().get(port.asText()));
+    if (port.isString()) {
+      return (c.protocol() + "/" + c.port()).equals(c.to().ports().get(port.asString()));
     }
     return port.isMissingNode()
         || (port.asInt() <= c.port() && c.port() <= entry.path("endPort").asInt(port.asInt()));
@@ -89,7 +89,7 @@ final class SpecOracle {
   }
 
   private static boolean inside(JsonNode cidr, InetAddress address) {
-    String[] parts = cidr.asText().split("/", -1);
+    String[] parts = cidr.asString().split("/", -1);
     byte[] base = InetAddress.ofLiteral(parts[0]).getAddress();
     return base.length == address.getAddress().length
         && new BigInteger(1, base).xor(new BigInteger(1, address.getAddress())).bitLength()
@@ -98,17 +98,17 @@ final class SpecOracle {
 
   private static boolean selects(JsonNode selector, Map<String, String> labels) {
     return selector.path("matchLabels").properties().stream()
-            .allMatch(label -> label.getValue().asText().equals(labels.get(label.getKey())))
+            .allMatch(label -> label.getValue().asString().equals(labels.get(label.getKey())))
         && selector
             .path("matchExpressions")
             .valueStream()
-            .allMatch(expression -> holds(expression, labels.get(expression.path("key").asText())));
+            .allMatch(expression -> holds(expression, labels.get(expression.path("key").asString())));
   }
 
   private static boolean holds(JsonNode expression, @Nullable String value) {
     boolean listed =
-        expression.path("values").valueStream().anyMatch(each -> each.asText().equals(value));
-    return switch (expression.path("operator").asText()) {
+        expression.path("values").valueStream().anyMatch(each -> each.asString().equals(value));
+    return switch (expression.path("operator").asString()) {
       case "In" -> listed;
       case "NotIn" -> !listed;
       case "Exists" -> value != null;

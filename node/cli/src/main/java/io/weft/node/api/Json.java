@@ -1,54 +1,75 @@
 package io.weft.node.api;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.cfg.MutableCoercionConfig;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.type.LogicalType;
 import java.io.IOException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.cfg.MutableCoercionConfig;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
 
 /** The API's JSON encoding. */
 public final class Json {
   /** For requests: rejects unknown keys, to catch typos. */
   private static final ObjectMapper STRICT =
       mapper()
-          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           // No coercion: 1.5 as an integer or 5 as a name is ambiguous.
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .withCoercionConfig(LogicalType.Textual, Json::onlyText)
+          .annotationIntrospector(new RequiredPrimitives())
           .build();
 
-  /** For responses: a newer agent may send unknown keys. */
+  /** For responses: a newer agent may send unknown keys, and an older one may omit numbers. */
   private static final ObjectMapper TOLERANT =
       mapper()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           // Prevents terminal escape injection by peers: JSON allows a raw U+009B.
           .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
           .build();
+
+  /** An omitted number or flag would otherwise be read as 0 or false. */
+  private static final class RequiredPrimitives extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
+      return member.getRawType().isPrimitive()
+          ? Boolean.TRUE
+          : super.hasRequiredMarker(config, member);
+    }
+  }
 
   private Json() {}
 
   /** A manifest is one string, which only the size of the HTTP body limits. */
   private static JsonMapper.Builder mapper() {
     var limits = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
-    return JsonMapper.builder(JsonFactory.builder().streamReadConstraints(limits).build());
+    return JsonMapper.builder(JsonFactory.builder().streamReadConstraints(limits).build())
+        .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+        .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING);
   }
 
   private static void onlyText(MutableCoercionConfig config) {
@@ -62,7 +83,7 @@ public final class Json {
   public static byte[] bytes(Object value) {
     try {
       return TOLERANT.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new IllegalStateException("cannot serialize as JSON: " + value.getClass(), e);
     }
   }
@@ -83,10 +104,8 @@ public final class Json {
         throw new ApiException(ErrorKind.USAGE, "the request body is null; it must be an object");
       }
       return read;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new ApiException(ErrorKind.USAGE, "invalid request body: " + describe(e), e);
-    } catch (IOException e) {
-      throw new ApiException(ErrorKind.USAGE, "the request body cannot be read", e);
     }
   }
 
@@ -96,17 +115,17 @@ public final class Json {
    */
   public static <T> T exactRequest(byte[] json, Class<T> type) {
     T read = request(json, type);
-    try (JsonParser parser = STRICT.createParser(json)) {
-      parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    try (JsonParser parser =
+        STRICT.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION).createParser(json)) {
       while (parser.nextToken() != null) {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
           throw new ApiException(
               ErrorKind.USAGE,
               "the request body has null at %s; set a value or omit it"
-                  .formatted(parser.getParsingContext().pathAsPointer()));
+                  .formatted(parser.streamReadContext().pathAsPointer()));
         }
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       // The first parse caught all other errors.
       throw new ApiException(
           ErrorKind.USAGE, "the request body has a duplicate key; remove one", e);
@@ -119,13 +138,21 @@ public final class Json {
     return TOLERANT.convertValue(value, type);
   }
 
-  /** Parses a response, ignoring unknown keys. */
+  /**
+   * Parses a response, ignoring unknown keys.
+   *
+   * @throws IOException if it is invalid
+   */
   public static <T> T answer(byte[] json, Class<T> type) throws IOException {
-    return TOLERANT.readValue(json, type);
+    try {
+      return TOLERANT.readValue(json, type);
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /** Describes an error in JSON terms; Jackson's messages name Java classes. */
-  private static String describe(JsonProcessingException e) {
+  private static String describe(JacksonException e) {
     return switch (e) {
       case UnrecognizedPropertyException unknown ->
           "unknown key '%s', expected one of %s"
@@ -135,13 +162,14 @@ public final class Json {
                       .map(String::valueOf)
                       .sorted()
                       .collect(Collectors.joining(", ")));
-      case JsonMappingException mapping when mapping.getPath().isEmpty() ->
+      case DatabindException mapping when mapping.getPath().isEmpty() ->
           "expected a single object with no trailing data";
       case MismatchedInputException wrong ->
           "'%s' must be %s".formatted(path(wrong), wanted(wrong.getTargetType()));
-      case JsonMappingException mapping -> "'%s' cannot be read".formatted(path(mapping));
+      case DatabindException _, InputCoercionException _ ->
+          "'%s' cannot be read".formatted(path(e));
       default -> {
-        JsonLocation at = e.getLocation();
+        TokenStreamLocation at = e.getLocation();
         yield at == null
             ? "it is not JSON"
             : "it is not JSON (line %d, column %d)".formatted(at.getLineNr(), at.getColumnNr());
@@ -149,9 +177,9 @@ public final class Json {
     };
   }
 
-  private static String path(JsonMappingException e) {
+  private static String path(JacksonException e) {
     return e.getPath().stream()
-        .map(step -> step.getFieldName() == null ? "[]" : step.getFieldName())
+        .map(step -> step.getPropertyName() == null ? "[]" : step.getPropertyName())
         .collect(Collectors.joining("."));
   }
 

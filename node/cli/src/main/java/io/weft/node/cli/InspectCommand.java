@@ -1,7 +1,5 @@
 package io.weft.node.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiClient;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code weft RESOURCE inspect}. */
 @Command(name = "inspect")
@@ -33,7 +33,7 @@ final class InspectCommand extends AgentCall<JsonNode> {
   @Override
   protected JsonNode ask(ApiClient client) {
     JsonNode response = client.get("/v1/" + type.plural, JsonNode.class);
-    if (response.path("stale").asBoolean()) {
+    if (response.path("stale").asBoolean(false)) {
       note("no contact with a registry quorum; showing this host's last known state");
     }
     ObjectNode item = (ObjectNode) find(response.path(type.plural));
@@ -77,7 +77,7 @@ final class InspectCommand extends AgentCall<JsonNode> {
   private String id(JsonNode item) {
     return type.keys.stream()
         .filter(type::isId)
-        .map(key -> item.path(key).asText())
+        .map(key -> item.path(key).asString(""))
         .findFirst()
         .orElse("");
   }
@@ -88,13 +88,13 @@ final class InspectCommand extends AgentCall<JsonNode> {
       if (!item.hasNonNull(key)) {
         continue;
       }
-      String value = item.path(key).asText();
+      String value = item.path(key).asString("");
       names.add(value);
       if (key.equals(type.hostField)) {
         names.add(host(value));
       }
       if (item.has("network")) {
-        names.add(item.path("network").asText() + "/" + value);
+        names.add(item.path("network").asString("") + "/" + value);
       }
     }
     return names;

@@ -46,12 +46,21 @@ class JsonTest {
   @Test
   void aWrongBodyIsToldInTheWordsOfJson() {
     assertThat(told("{\"name\":\"blue\",\"vni\":\"7\"}")).endsWith("'vni' must be a whole number");
+    assertThat(told("{\"vni\":99999999999}")).endsWith("'vni' cannot be read");
     assertThat(told("{\"name\":5}")).endsWith("'name' must be a text");
     assertThat(told("{\"colour\":1}"))
         .contains(
             "unknown key 'colour', expected one of dockerInterfaces, egressBandwidth, hostBlock");
     assertThat(told("{\"name\":\n oops")).contains("not JSON (line 2, column");
     assertThat(told("[]")).endsWith("a single object with no trailing data");
+  }
+
+  @Test
+  void onlyAResponseMayOmitANumber() throws Exception {
+    byte[] body = bytes("{\"uses\":2}");
+    assertThatThrownBy(() -> Json.request(body, TokenRequest.class))
+        .hasMessageEndingWith("'ttlMillis' must be a whole number");
+    assertThat(Json.answer(body, TokenRequest.class).ttlMillis()).isZero();
   }
 
   private static String told(String body) {

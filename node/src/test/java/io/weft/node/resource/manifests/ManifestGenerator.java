@@ -1,7 +1,5 @@
 package io.weft.node.resource.manifests;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +11,8 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Generates manifests from the JSON Schema. Any key but a boolean needs samples here. */
 final class ManifestGenerator {
@@ -119,7 +119,7 @@ final class ManifestGenerator {
     }
     for (var definition : definitions.properties()) {
       for (var key : definition.getValue().path("properties").properties()) {
-        if (key.getValue().path("type").asText().equals("boolean")) {
+        if (key.getValue().path("type").asString().equals("boolean")) {
           samples.putIfAbsent(
               definition.getKey() + "." + key.getKey(),
               List.of(String.valueOf(!key.getValue().path("default").asBoolean())));
@@ -142,7 +142,7 @@ final class ManifestGenerator {
         .get(definition)
         .path("required")
         .valueStream()
-        .anyMatch(name -> name.asText().equals(key));
+        .anyMatch(name -> name.asString().equals(key));
   }
 
   /** A manifest with up to two resources in each of the schema's lists, which the test accepts. */
@@ -156,7 +156,7 @@ final class ManifestGenerator {
       List<Item> list = new ArrayList<>();
       manifest.values().put(section.getKey(), list);
       for (int tries = 0; list.size() < 2 && tries < 40; tries++) {
-        list.add(item(reference.asText().replace("#/definitions/", ""), list.size() + 1));
+        list.add(item(reference.asString().replace("#/definitions/", ""), list.size() + 1));
         if (!valid.test(manifest.toString())) {
           list.removeLast();
         }

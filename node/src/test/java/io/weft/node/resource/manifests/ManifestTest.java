@@ -3,8 +3,6 @@ package io.weft.node.resource.manifests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.view.ManifestFile;
@@ -30,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** From text to the registry's state machine and back. */
 final class ManifestTest extends ManifestRig {
@@ -400,7 +400,7 @@ final class ManifestTest extends ManifestRig {
             .readTree(Path.of("src/main/packaging/weft.schema.json").toFile())
             .get("definitions");
     for (String kind : List.of("network", "service", "route", "dns")) {
-      Iterable<String> keys = definitions.get(kind).get("properties")::fieldNames;
+      Iterable<String> keys = definitions.get(kind).get("properties").propertyNames();
       assertThatThrownBy(() -> apply((kind.equals("dns") ? kind : kind + "s") + ": [{x: 1}]"))
           .hasMessageEndingWith(" has " + String.join(", ", keys));
     }

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ffi.LibcException;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.netns.NetworkNamespace;
@@ -17,6 +16,7 @@ import io.weft.vxlan.kernel.LinuxKernel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The {@code driver-opt} values of one container on one network.
@@ -42,10 +42,10 @@ public record AttachmentOptions(List<IpPrefix> allowed, String interfaceName) {
         });
     return new AttachmentOptions(
         AllowedAddresses.parse(
-            Stream.of(options.path(ALLOW).asText("").split("[, ]", -1))
+            Stream.of(options.path(ALLOW).asString("").split("[, ]", -1))
                 .filter(text -> !text.isEmpty())
                 .toList()),
-        options.path(NAME).asText(""));
+        options.path(NAME).asString(""));
   }
 
   /**

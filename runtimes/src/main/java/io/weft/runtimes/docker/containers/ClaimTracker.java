@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.endpoint.AddressClaim;
 import io.weft.overlay.endpoint.Claimant;
@@ -24,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Records which container has which address, from what {@link EngineFollower} sees. Thread-safe.
@@ -66,15 +66,15 @@ public final class ClaimTracker {
     Map<String, Claimant> missing = new HashMap<>();
     claimants().stream().filter(c -> !c.isRemoved()).forEach(c -> missing.put(c.id(), c));
     for (JsonNode container : containers) {
-      String id = container.path("Id").asText();
+      String id = container.path("Id").asString("");
       missing.remove(id);
-      if (container.path("State").asText().equals("created")) {
-        created(id, stableName(container.at("/Names/0").asText(), container.path("Labels")));
+      if (container.path("State").asString("").equals("created")) {
+        created(id, stableName(container.at("/Names/0").asString(""), container.path("Labels")));
       }
       if (container
           .at("/NetworkSettings/Networks")
           .valueStream()
-          .anyMatch(n -> binding(n) != null && !n.path("IPAddress").asText().isEmpty())) {
+          .anyMatch(n -> binding(n) != null && !n.path("IPAddress").asString("").isEmpty())) {
         pending.add(id);
       }
     }
@@ -85,7 +85,7 @@ public final class ClaimTracker {
   /** Takes an event, and returns whether its container must be inspected. */
   boolean observe(EngineEvent event) {
     String id = event.container();
-    String name = stableName(event.attributes().path("name").asText(), event.attributes());
+    String name = stableName(event.attributes().path("name").asString(""), event.attributes());
     switch (event.kind()) {
       case "network connect" -> {
         if (bindings.all().containsKey(event.id())) {
@@ -122,10 +122,10 @@ public final class ClaimTracker {
             .valueStream()
             .flatMap(
                 n -> Stream.of(n.at("/IPAMConfig/IPv4Address"), n.at("/IPAMConfig/IPv6Address")))
-            .map(address -> address.asText(""))
+            .map(address -> address.asString(""))
             .collect(Collectors.toSet());
-    String name = stableName(summary.at("/Names/0").asText(), summary.path("Labels"));
-    joined.put(owner, new Joined(summary.path("Id").asText(), name, fixed));
+    String name = stableName(summary.at("/Names/0").asString(""), summary.path("Labels"));
+    joined.put(owner, new Joined(summary.path("Id").asString(""), name, fixed));
   }
 
   /**
@@ -182,13 +182,13 @@ public final class ClaimTracker {
    * temporary name.
    */
   private static String stableName(String name, JsonNode labels) {
-    return labels.path(COMPOSE + "oneoff").asText().equals("False")
+    return labels.path(COMPOSE + "oneoff").asString("").equals("False")
             && labels.has(COMPOSE + "container-number")
         ? String.join(
             "/",
-            labels.path(COMPOSE + "project").asText(),
-            labels.path(COMPOSE + "service").asText(),
-            labels.path(COMPOSE + "container-number").asText())
+            labels.path(COMPOSE + "project").asString(""),
+            labels.path(COMPOSE + "service").asString(""),
+            labels.path(COMPOSE + "container-number").asString(""))
         : name.replaceFirst("^/", "");
   }
 
@@ -226,10 +226,10 @@ public final class ClaimTracker {
 
   private void claim(JsonNode container, JsonNode network, String key, String fixedKey) {
     Bindings.Binding binding = binding(network);
-    String address = network.path(key).asText("");
+    String address = network.path(key).asString("");
     if (binding != null && !address.isEmpty()) {
       Claimant claimant =
-          claimant(container, !network.path("IPAMConfig").path(fixedKey).asText("").isEmpty());
+          claimant(container, !network.path("IPAMConfig").path(fixedKey).asString("").isEmpty());
       var _ =
           control.step(
               _ -> new EndpointRequest.Claim(binding.networkId(), Pool.address(address), claimant));
@@ -237,17 +237,17 @@ public final class ClaimTracker {
   }
 
   private Bindings.@Nullable Binding binding(JsonNode network) {
-    return bindings.all().get(network.path("NetworkID").asText());
+    return bindings.all().get(network.path("NetworkID").asString(""));
   }
 
   private static Claimant claimant(JsonNode container, boolean fixed) {
     return new Claimant(
         Owner.Kind.DOCKER,
-        container.path("Id").asText(),
-        stableName(container.path("Name").asText(), container.at("/Config/Labels")),
+        container.path("Id").asString(""),
+        stableName(container.path("Name").asString(""), container.at("/Config/Labels")),
         fixed,
         StartOrder.mountId(container),
-        container.path("HostsPath").asText(""));
+        container.path("HostsPath").asString(""));
   }
 
   private void removed(Claimant container) {

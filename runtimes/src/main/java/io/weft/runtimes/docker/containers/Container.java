@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.endpoint.Metadata;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.vxlan.desired.PortRange;
@@ -14,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What one inspection of a container showed.
@@ -45,36 +45,36 @@ public record Container(
       boolean predicted) {
     Map<String, List<String>> aliases = new TreeMap<>();
     for (JsonNode settings : details.at("/NetworkSettings/Networks")) {
-      if (!predicted && !settings.path("EndpointID").asText("").isEmpty()) {
+      if (!predicted && !settings.path("EndpointID").asString("").isEmpty()) {
         aliases.put(
-            settings.path("EndpointID").asText(),
+            settings.path("EndpointID").asString(""),
             Stream.of("Aliases", "DNSNames")
                 .flatMap(key -> settings.path(key).valueStream())
-                .map(JsonNode::asText)
+                .map(item -> item.asString(""))
                 .toList());
       }
     }
-    String started = details.at("/State/StartedAt").asText("");
+    String started = details.at("/State/StartedAt").asString("");
     return new Container(
-        details.path(predicted ? "ID" : "Id").asText(),
+        details.path(predicted ? "ID" : "Id").asString(""),
         labels(details.at("/Config/Labels")),
         new Metadata(
-            details.path("Name").asText().replaceFirst("^/", ""),
+            details.path("Name").asString("").replaceFirst("^/", ""),
             published,
             List.of(),
             exposed(details)),
         aliases,
         NamedContainer.of(details, networks),
         predicted ? ContainerStatus.STOPPED : ContainerStatus.ofInspection(details.path("State")),
-        details.at("/HostConfig/NetworkMode").asText(),
-        details.at("/Config/StopSignal").asText(),
+        details.at("/HostConfig/NetworkMode").asString(""),
+        details.at("/Config/StopSignal").asString(""),
         started.isEmpty() ? Instant.EPOCH : OffsetDateTime.parse(started).toInstant(),
         predicted);
   }
 
   static SortedMap<String, String> labels(JsonNode object) {
     SortedMap<String, String> labels = new TreeMap<>();
-    object.forEachEntry((key, value) -> labels.put(key, value.asText()));
+    object.forEachEntry((key, value) -> labels.put(key, value.asString("")));
     return labels;
   }
 
@@ -121,11 +121,11 @@ public record Container(
         && summary
             .path("Names")
             .valueStream()
-            .anyMatch(listed -> listed.asText().equals("/" + name()))
+            .anyMatch(listed -> listed.asString("").equals("/" + name()))
         && aliases
             .keySet()
             .equals(
-                summary.at("/NetworkSettings/Networks").findValuesAsText("EndpointID").stream()
+                summary.at("/NetworkSettings/Networks").findValuesAsString("EndpointID").stream()
                     .filter(endpoint -> !endpoint.isEmpty())
                     .collect(Collectors.toSet()));
   }

@@ -1,6 +1,6 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /** A container's state and health. */
 public enum ContainerStatus {
@@ -13,14 +13,14 @@ public enum ContainerStatus {
   READY;
 
   static ContainerStatus ofInspection(JsonNode state) {
-    return of(state.path("Status").asText(), state.at("/Health/Status").asText());
+    return of(state.path("Status").asString(""), state.at("/Health/Status").asString(""));
   }
 
   /** Older engines list health only as text. */
   static ContainerStatus ofSummary(JsonNode summary) {
     return of(
-        summary.path("State").asText(),
-        summary.path("Status").asText().replaceFirst(".*\\((health: )?(\\w+)\\)$", "$2"));
+        summary.path("State").asString(""),
+        summary.path("Status").asString("").replaceFirst(".*\\((health: )?(\\w+)\\)$", "$2"));
   }
 
   private static ContainerStatus of(String state, String health) {

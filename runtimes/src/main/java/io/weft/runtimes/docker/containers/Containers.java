@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.endpoint.Metadata;
@@ -25,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Finds the container behind an endpoint, since Docker tells a driver nothing about it.
@@ -75,16 +75,16 @@ public final class Containers {
     try {
       JsonNode network = engine.network(owner.slot(), timeout);
       for (JsonNode endpoint : network.path("Containers")) {
-        if (endpoint.path("EndpointID").asText().equals(owner.id())) {
-          String name = endpoint.path("Name").asText();
+        if (endpoint.path("EndpointID").asString("").equals(owner.id())) {
+          String name = endpoint.path("Name").asString("");
           JsonNode summary = engine.container(name, timeout).orElse(null);
           if (summary == null) {
             break;
           }
-          StartingContainer container = read(summary.path("Id").asText());
+          StartingContainer container = read(summary.path("Id").asString(""));
           claims.joined(owner, summary);
           SortedMap<String, String> labels =
-              inspector.labels(summary.path("Labels"), summary.path("ImageID").asText());
+              inspector.labels(summary.path("Labels"), summary.path("ImageID").asString(""));
           if (publishes) {
             labels.put(WeftLabels.PUBLISHED_PORTS, PublishedPort.UNKNOWN);
           }
@@ -133,21 +133,21 @@ public final class Containers {
     }
     JsonNode networks = container.networks();
     // Until the first start, the key is what the user typed: a name, or a prefix of the ID.
-    String key = network.path("Name").asText();
+    String key = network.path("Name").asString("");
     if (!networks.has(key)) {
       key =
           networks
               .propertyStream()
               .map(Map.Entry::getKey)
-              .filter(network.path("Id").asText()::startsWith)
+              .filter(network.path("Id").asString("")::startsWith)
               .findFirst()
               .orElse(key);
     }
     return Stream.concat(
-            networks.path(key).path("Aliases").valueStream().map(JsonNode::asText),
+            networks.path(key).path("Aliases").valueStream().map(item -> item.asString("")),
             Stream.of(
                 container.id().substring(0, SHORT_ID_DIGITS),
-                container.stored().at("/Config/Hostname").asText()))
+                container.stored().at("/Config/Hostname").asString("")))
         .toList();
   }
 
@@ -161,9 +161,9 @@ public final class Containers {
             && engine
                 .network(URLEncoder.encode(network.getKey(), StandardCharsets.UTF_8))
                 .path("Id")
-                .asText()
+                .asString("")
                 .equals(networkId)) {
-          return ips.valueStream().map(JsonNode::asText).toList();
+          return ips.valueStream().map(item -> item.asString("")).toList();
         }
       }
     } catch (IOException | ApiException _) {
@@ -190,7 +190,7 @@ public final class Containers {
               n ->
                   attached.has(n.name())
                       && n.kind() == NetworkKind.POOL
-                      && !n.json().path("Internal").asBoolean())
+                      && !n.json().path("Internal").asBoolean(false))
           .map(EngineNetwork::name)
           .filter(name -> StartingContainer.priorityOf(attached.path(name)) < priority)
           .findFirst();
@@ -206,7 +206,7 @@ public final class Containers {
       return container.networks().size() < 2
           ? Optional.empty()
           : engine.networks().stream()
-              .filter(n -> n.json().path("Driver").asText().matches("macvlan|ipvlan"))
+              .filter(n -> n.json().path("Driver").asString("").matches("macvlan|ipvlan"))
               .filter(n -> container.networks().has(n.name()) || container.networks().has(n.id()))
               .map(EngineNetwork::name)
               .findFirst();

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.HttpExchange;
 import io.weft.overlay.endpoint.LocalEndpoint;
@@ -25,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Keeps the {@link ContainerTable} from the engine's events. It inspects only the containers that
@@ -134,17 +134,17 @@ public final class EngineFollower implements AutoCloseable {
     Set<String> unlisted = new HashSet<>(table.byId().keySet());
     networks.clear();
     for (JsonNode summary : summaries) {
-      String id = summary.path("Id").asText();
+      String id = summary.path("Id").asString("");
       summary
           .at("/NetworkSettings/Networks")
           .valueStream()
-          .filter(settings -> !settings.path("EndpointID").asText("").isEmpty())
-          .forEach(settings -> networksOf(id).add(settings.path("NetworkID").asText()));
+          .filter(settings -> !settings.path("EndpointID").asString("").isEmpty())
+          .forEach(settings -> networksOf(id).add(settings.path("NetworkID").asString("")));
       unlisted.remove(id);
       Container known = table.byId().get(id);
       boolean guest =
           ContainerStatus.ofSummary(summary) != ContainerStatus.STOPPED
-              && Container.carrier(summary.at("/HostConfig/NetworkMode").asText()).isPresent();
+              && Container.carrier(summary.at("/HostConfig/NetworkMode").asString("")).isPresent();
       if (known != null ? !known.matches(summary) : guest || matters(id, summary.path("Labels"))) {
         refresh(id);
       }
@@ -219,7 +219,7 @@ public final class EngineFollower implements AutoCloseable {
   private void signalled(EngineEvent event) {
     if (isFollowed(event.id())) {
       publish(
-          table.signalled(event.id(), event.attributes().path("signal").asText(), event.time()));
+          table.signalled(event.id(), event.attributes().path("signal").asString(""), event.time()));
     }
   }
 

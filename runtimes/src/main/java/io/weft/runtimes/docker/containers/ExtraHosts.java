@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.dns.HostEntries;
 import io.weft.node.dns.state.ResolvConf;
@@ -11,6 +10,7 @@ import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Reads a container's {@code --add-host} settings, which Compose calls {@code extra_hosts}. */
 final class ExtraHosts {
@@ -18,7 +18,7 @@ final class ExtraHosts {
 
   static Map<String, List<InetAddress>> of(JsonNode details, Engine engine) {
     return HostEntries.parse(
-        details.at("/HostConfig/ExtraHosts").valueStream().map(JsonNode::asText),
+        details.at("/HostConfig/ExtraHosts").valueStream().map(item -> item.asString("")),
         () -> hostGateway(engine));
   }
 

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.runtimes.docker.agent.ControlPlane;
 import io.weft.runtimes.docker.engine.Engine;
@@ -11,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Starts the containers that should always run, but whose last start failed. Docker applies a
@@ -44,22 +44,22 @@ public final class FailedStarts {
               owners.stream(),
               all.stream()
                   .filter(guest -> owners.stream().anyMatch(owner -> carries(owner, guest))))
-          .filter(summary -> summary.path("State").asText().equals("exited"))
-          .forEach(summary -> retry(summary.path("Id").asText()));
+          .filter(summary -> summary.path("State").asString("").equals("exited"))
+          .forEach(summary -> retry(summary.path("Id").asString("")));
     } catch (IOException | ApiException e) {
       LOG.warn("event=docker-starts-not-retried cause=\"{}\"", e.getMessage());
     }
   }
 
   private static boolean carries(JsonNode owner, JsonNode guest) {
-    return Container.carrier(guest.at("/HostConfig/NetworkMode").asText())
+    return Container.carrier(guest.at("/HostConfig/NetworkMode").asString(""))
         .filter(
             carrier ->
-                carrier.equals(owner.path("Id").asText())
+                carrier.equals(owner.path("Id").asString(""))
                     || owner
                         .path("Names")
                         .valueStream()
-                        .anyMatch(name -> name.asText().equals("/" + carrier)))
+                        .anyMatch(name -> name.asString("").equals("/" + carrier)))
         .isPresent();
   }
 
@@ -67,17 +67,17 @@ public final class FailedStarts {
     return summary
         .at("/NetworkSettings/Networks")
         .valueStream()
-        .anyMatch(network -> isWeftNetwork.test(network.path("NetworkID").asText()));
+        .anyMatch(network -> isWeftNetwork.test(network.path("NetworkID").asString("")));
   }
 
   private void retry(String id) {
     String name = id;
     try {
       JsonNode container = engine.inspect(id);
-      name = container.path("Name").asText().replaceFirst("^/", "");
-      String error = container.at("/State/Error").asText();
+      name = container.path("Name").asString("").replaceFirst("^/", "");
+      String error = container.at("/State/Error").asString("");
       if (!error.isEmpty()
-          && POLICIES.contains(container.at("/HostConfig/RestartPolicy/Name").asText())
+          && POLICIES.contains(container.at("/HostConfig/RestartPolicy/Name").asString(""))
           && !wasStoppedByUser(id)) {
         engine.start(id);
         control.event("docker-start-retried", name, "it runs; its last start had failed: " + error);
@@ -90,7 +90,7 @@ public final class FailedStarts {
   /** Only the engine's files have this flag, and an agent in a container may not see them. */
   private boolean wasStoppedByUser(String id) {
     try {
-      return engine.stored(id).path("HasBeenManuallyStopped").asBoolean();
+      return engine.stored(id).path("HasBeenManuallyStopped").asBoolean(false);
     } catch (IOException _) {
       return false;
     }

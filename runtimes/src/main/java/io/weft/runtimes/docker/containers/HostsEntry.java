@@ -6,7 +6,6 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.Channels;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The line for a container's own IPv4 address in its hosts file. The container can write that file,
@@ -28,8 +28,8 @@ record HostsEntry(Path file, String line) {
 
   /** The entry that Docker writes on a bridge, given the container's {@code Config}. */
   static HostsEntry of(Path file, JsonNode config, InetAddress address) {
-    String domain = config.path("Domainname").asText();
-    String full = config.path("Hostname").asText() + (domain.isEmpty() ? "" : "." + domain);
+    String domain = config.path("Domainname").asString("");
+    String full = config.path("Hostname").asString("") + (domain.isEmpty() ? "" : "." + domain);
     int dot = full.indexOf('.');
     String names = dot < 0 ? full : full + " " + full.substring(0, dot);
     String line = address.getHostAddress() + "\t" + names + "\n";

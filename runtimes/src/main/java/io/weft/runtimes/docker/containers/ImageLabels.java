@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.runtimes.docker.engine.ComposeLabels;
@@ -19,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The labels of the engine's images. They are stored on disk, because a container may outlive its
@@ -52,7 +52,7 @@ public final class ImageLabels {
   private @Nullable Map<String, String> of(String id) throws IOException {
     Path file = directory.resolve(URLEncoder.encode(id, StandardCharsets.UTF_8) + ".json");
     try {
-      JsonNode stored = Engine.JSON.readTree(file.toFile());
+      JsonNode stored = Engine.parse(Files.readAllBytes(file));
       if (stored.isObject()) {
         return Container.labels(stored);
       }

@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.overlay.endpoint.LocalEndpoint;
 import io.weft.overlay.records.WeftLabels;
 import io.weft.runtimes.docker.engine.Engine;
@@ -19,6 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Turns the engine's description of a container into a {@link Container}. Thread-safe. */
 public final class Inspector {
@@ -64,18 +64,18 @@ public final class Inspector {
           "SandboxKey",
           engine
               .sandboxPaths()
-              .of(settings.path("SandboxKey").asText(), details.at("/State/Pid").asLong()));
+              .of(settings.path("SandboxKey").asString(""), details.at("/State/Pid").asLong(0)));
     }
     SortedMap<String, String> labels =
-        labels(details.at("/Config/Labels"), details.path("Image").asText());
+        labels(details.at("/Config/Labels"), details.path("Image").asString(""));
     List<EngineNetwork> known = networksOf(details);
     labels.putAll(PortLabels.of(details, translated.get()));
     Set<String> attached =
-        Set.copyOf(details.at("/NetworkSettings/Networks").findValuesAsText("NetworkID"));
+        Set.copyOf(details.at("/NetworkSettings/Networks").findValuesAsString("NetworkID"));
     if (!attached.isEmpty() && attached.stream().allMatch(id -> isInternal(id, known))) {
       labels.put(WeftLabels.NO_ROUTE, "all");
     } else if (!outboundIpv6.getAsBoolean()
-        && details.at("/NetworkSettings/Networks").findValuesAsText("IPv6Gateway").stream()
+        && details.at("/NetworkSettings/Networks").findValuesAsString("IPv6Gateway").stream()
             .allMatch(String::isEmpty)) {
       labels.put(WeftLabels.NO_ROUTE, "ipv6");
     }
@@ -119,6 +119,6 @@ public final class Inspector {
 
   private static boolean isInternal(String id, List<EngineNetwork> networks) {
     return networks.stream()
-        .anyMatch(n -> n.id().equals(id) && n.json().path("Internal").asBoolean());
+        .anyMatch(n -> n.id().equals(id) && n.json().path("Internal").asBoolean(false));
   }
 }

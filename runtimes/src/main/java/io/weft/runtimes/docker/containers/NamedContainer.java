@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.overlay.dns.Attachment;
 import io.weft.overlay.dns.EngineSandbox;
 import io.weft.overlay.dns.SharedName;
@@ -17,6 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A container's names and networks, as the resolver needs them.
@@ -48,20 +48,20 @@ public record NamedContainer(
       List<String> names,
       Map<String, String> links) {
     boolean isSwarm() {
-      return network.json().path("Scope").asText().equals("swarm");
+      return network.json().path("Scope").asString("").equals("swarm");
     }
 
     boolean isInternal() {
-      return network.json().path("Internal").asBoolean();
+      return network.json().path("Internal").asBoolean(false);
     }
   }
 
   /** Parses a container's inspection. One that is stopped or gone has no endpoints. */
   static NamedContainer of(JsonNode details, List<EngineNetwork> networks) {
-    String name = basename(details.path("Name").asText());
+    String name = basename(details.path("Name").asString(""));
     return new NamedContainer(
-        details.at("/NetworkSettings/SandboxKey").asText(),
-        details.at("/Config/Labels").path(SharedName.PROJECT_LABEL).asText(),
+        details.at("/NetworkSettings/SandboxKey").asString(""),
+        details.at("/Config/Labels").path(SharedName.PROJECT_LABEL).asString(""),
         connected(details)
             .flatMap(settings -> find(networks, settings).map(n -> endpoint(name, n, settings)))
             .filter(endpoint -> !endpoint.network().name().equals(DEFAULT_BRIDGE))
@@ -137,12 +137,12 @@ public record NamedContainer(
   }
 
   private static Stream<EngineNetwork> find(List<EngineNetwork> networks, JsonNode settings) {
-    return networks.stream().filter(n -> n.id().equals(settings.path("NetworkID").asText()));
+    return networks.stream().filter(n -> n.id().equals(settings.path("NetworkID").asString("")));
   }
 
   private static List<InetAddress> addresses(JsonNode settings) {
     return Stream.of("IPAddress", "GlobalIPv6Address")
-        .map(key -> settings.path(key).asText(""))
+        .map(key -> settings.path(key).asString(""))
         .filter(text -> !text.isEmpty())
         .map(InetAddress::ofLiteral)
         .toList();
@@ -151,15 +151,15 @@ public record NamedContainer(
   private static Endpoint endpoint(String name, EngineNetwork network, JsonNode settings) {
     List<String> names = new ArrayList<>(List.of(lower(name)));
     for (String key : List.of("Aliases", "DNSNames")) {
-      settings.path(key).forEach(alias -> names.add(lower(alias.asText())));
+      settings.path(key).forEach(alias -> names.add(lower(alias.asString(""))));
     }
     Map<String, String> links = new HashMap<>();
     for (JsonNode link : settings.path("Links")) { // TARGET, TARGET:ALIAS or /TARGET:/OWNER/ALIAS
-      List<String> parts = List.of(lower(link.asText()).split(":", -1));
+      List<String> parts = List.of(lower(link.asString("")).split(":", -1));
       links.put(basename(parts.getLast()), basename(parts.getFirst()));
     }
     List<InetAddress> ips = addresses(settings);
-    return new Endpoint(network, ips, settings.path("GwPriority").asInt(), names, links);
+    return new Endpoint(network, ips, settings.path("GwPriority").asInt(0), names, links);
   }
 
   private static String basename(String path) {

@@ -1,6 +1,6 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import tools.jackson.databind.JsonNode;
 
 /**
  * How a container uses its network namespace.
@@ -14,11 +14,11 @@ public record NetworkAccess(boolean netAdmin, boolean ownStack) {
   static NetworkAccess of(JsonNode details) {
     JsonNode config = details.path("HostConfig");
     return new NetworkAccess(
-        config.path("Privileged").asBoolean()
+        config.path("Privileged").asBoolean(false)
             || config
                 .path("CapAdd")
                 .valueStream()
-                .anyMatch(added -> added.asText().matches("(?i)(CAP_)?(NET_ADMIN|ALL)")),
-        config.path("Runtime").asText().matches("(?i).*(runsc|gvisor|kata).*"));
+                .anyMatch(added -> added.asString("").matches("(?i)(CAP_)?(NET_ADMIN|ALL)")),
+        config.path("Runtime").asString("").matches("(?i).*(runsc|gvisor|kata).*"));
   }
 }

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.agent.control.Problem;
 import io.weft.overlay.agent.query.EndpointQueries;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Releases the endpoints that the engine dropped without a call, as while the agent was down. That
@@ -63,9 +63,9 @@ public final class Orphans {
         all.stream().filter(e -> !endpoints.contains(e.owner().id())).toList();
     Set<InetAddress> addresses = new HashSet<>();
     for (JsonNode listed : listed(local)) {
-      endpoints.add(listed.path("EndpointID").asText());
+      endpoints.add(listed.path("EndpointID").asString(""));
       Stream.of("IPv4Address", "IPv6Address")
-          .map(key -> listed.path(key).asText(""))
+          .map(key -> listed.path(key).asString(""))
           .filter(text -> !text.isEmpty())
           .forEach(text -> addresses.add(Pool.address(text).toInetAddress()));
     }

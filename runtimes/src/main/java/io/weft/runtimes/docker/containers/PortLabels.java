@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.overlay.records.PublishedPort;
 import io.weft.overlay.records.WeftLabels;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Lists the ports that Docker itself publishes for a container in its endpoint's labels. */
 final class PortLabels {
@@ -30,14 +30,14 @@ final class PortLabels {
       String[] target = port.getKey().split("/", -1);
       for (JsonNode binding : port.getValue()) {
         IpAddress address =
-            Optional.of(binding.path("HostIp").asText(""))
+            Optional.of(binding.path("HostIp").asString(""))
                 .filter(ip -> !ip.isEmpty())
                 .map(IpAddress::parse)
                 .orElse(ANY_IPV4);
         var mapping =
             new PortMapping(
                 PortRange.Protocol.valueOf(target[1].toUpperCase(Locale.ROOT)),
-                new HostPort(address, binding.path("HostPort").asInt()),
+                new HostPort(address, binding.path("HostPort").asInt(0)),
                 Integer.parseInt(target[0]));
         var published = new PublishedPort(mapping, !translated.has(address.isIpv6()));
         // Docker lists a port on all addresses once for each IP version.

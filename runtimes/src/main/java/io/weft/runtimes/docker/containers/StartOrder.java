@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.endpoint.Claimant;
 import io.weft.runtimes.docker.engine.Engine;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A snapshot of how far containers have started, taken without the engine's API, which is down at
@@ -44,11 +44,11 @@ final class StartOrder {
    * btrfs and vfs.
    */
   static String mountId(JsonNode container) {
-    if (container.path("Driver").asText().equals("overlayfs")) { // containerd's image store
-      return container.path("Id").asText();
+    if (container.path("Driver").asString("").equals("overlayfs")) { // containerd's image store
+      return container.path("Id").asString("");
     }
     JsonNode data = container.at("/GraphDriver/Data");
-    Matcher root = ROOT.matcher(data.path("MergedDir").asText(data.path("Mountpoint").asText()));
+    Matcher root = ROOT.matcher(data.path("MergedDir").asString(data.path("Mountpoint").asString("")));
     return root.find() ? root.group(1) : "";
   }
 

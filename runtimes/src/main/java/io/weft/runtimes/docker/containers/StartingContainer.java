@@ -1,11 +1,11 @@
 package io.weft.runtimes.docker.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.endpoint.MetadataBudget;
 import io.weft.overlay.records.WeftLabels;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The container of a Join.
@@ -43,8 +43,8 @@ public record StartingContainer(String id, JsonNode stored) {
     Map<String, String> limits = new TreeMap<>();
     for (String key : WeftLabels.BANDWIDTH) {
       JsonNode rate = stored.at("/Config/Labels").path(key);
-      if (rate.isTextual()) {
-        limits.put(WeftLabels.fromImage(key), MetadataBudget.bounded(rate.asText()));
+      if (rate.isString()) {
+        limits.put(WeftLabels.fromImage(key), MetadataBudget.bounded(rate.asString("")));
       }
     }
     return limits;
@@ -52,7 +52,7 @@ public record StartingContainer(String id, JsonNode stored) {
 
   boolean mayHaveHealthCheck() {
     return stored.isMissingNode()
-        || stored.at("/Config/Healthcheck/Test/0").asText().startsWith("CMD");
+        || stored.at("/Config/Healthcheck/Test/0").asString("").startsWith("CMD");
   }
 
   public boolean hasOwnStack() {
@@ -60,10 +60,10 @@ public record StartingContainer(String id, JsonNode stored) {
   }
 
   private static String idOf(JsonNode settings) {
-    return settings.path("NetworkID").asText();
+    return settings.path("NetworkID").asString("");
   }
 
   static int priorityOf(JsonNode settings) {
-    return settings.path("GwPriority").asInt();
+    return settings.path("GwPriority").asInt(0);
   }
 }

@@ -1,8 +1,5 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.node.api.HttpExchange;
@@ -27,10 +24,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The few calls of Docker's Engine API that the driver makes. Thread-safe. */
 public final class Engine {
-  public static final ObjectMapper JSON = new ObjectMapper();
+  public static final ObjectMapper JSON =
+      JsonMapper.builder()
+          // As Docker does for daemon.json.
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .build();
   public static final int TIMEOUT_MILLIS = 10_000;
 
   /** API 1.44, moved into the range that the engine supports. */
@@ -178,7 +187,7 @@ public final class Engine {
   public HttpExchange subscribe() throws IOException {
     reset();
     JsonNode supported = get("/version", TIMEOUT_MILLIS);
-    release = supported.path("Version").asText();
+    release = supported.path("Version").asString("");
     version =
         "/v1."
             + Math.min(
@@ -211,7 +220,7 @@ public final class Engine {
   }
 
   private static int minor(JsonNode supported, String key) {
-    String text = supported.path(key).asText();
+    String text = supported.path(key).asString("");
     return text.matches("1\\.[0-9]{1,4}") ? Integer.parseInt(text.substring(2)) : 0;
   }
 
@@ -263,7 +272,7 @@ public final class Engine {
   public Optional<JsonNode> container(String name, int timeoutMillis) throws IOException {
     return get("/containers/json?all=1&" + filter("name", name + "$"), timeoutMillis)
         .valueStream()
-        .filter(c -> c.path("Names").valueStream().anyMatch(n -> n.asText().equals("/" + name)))
+        .filter(c -> c.path("Names").valueStream().anyMatch(n -> n.asString("").equals("/" + name)))
         .findFirst();
   }
 
@@ -280,9 +289,25 @@ public final class Engine {
    */
   public JsonNode stored(String containerId) throws IOException {
     Path directory = directory(containerId);
-    ObjectNode config =
-        JSON.readValue(directory.resolve("config.v2.json").toFile(), ObjectNode.class);
-    return config.set("HostConfig", JSON.readTree(directory.resolve("hostconfig.json").toFile()));
+    Path file = directory.resolve("config.v2.json");
+    if (!(parse(Files.readAllBytes(file)) instanceof ObjectNode config)) {
+      throw new IOException(file + " is not a JSON object");
+    }
+    return config.set(
+        "HostConfig", parse(Files.readAllBytes(directory.resolve("hostconfig.json"))));
+  }
+
+  /**
+   * Parses a message or file of the engine or the driver.
+   *
+   * @throws IOException if it is not JSON
+   */
+  public static JsonNode parse(byte[] json) throws IOException {
+    try {
+      return JSON.readTree(json);
+    } catch (JacksonException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   /** The directory where the engine keeps a container's configuration and its hosts file. */
@@ -301,7 +326,7 @@ public final class Engine {
       throw new IOException("cannot find Docker's data directory");
     }
     if (dataRoot.isEmpty()) {
-      dataRoot = get("/info", TIMEOUT_MILLIS).path("DockerRootDir").asText();
+      dataRoot = get("/info", TIMEOUT_MILLIS).path("DockerRootDir").asString("");
     }
     return Path.of(dataRoot + relative);
   }
@@ -356,7 +381,7 @@ public final class Engine {
       container
           .at("/NetworkSettings/Networks")
           .forEachEntry(
-              (name, settings) -> used.addAll(List.of(name, settings.path("NetworkID").asText())));
+              (name, settings) -> used.addAll(List.of(name, settings.path("NetworkID").asString(""))));
     }
     return used;
   }
@@ -365,8 +390,8 @@ public final class Engine {
   public Set<String> notRunning(List<String> ids, int timeoutMillis) throws IOException {
     return get("/containers/json?all=1&" + filter("id", ids.toArray(String[]::new)), timeoutMillis)
         .valueStream()
-        .filter(c -> !Set.of("running", "paused").contains(c.path("State").asText()))
-        .map(c -> c.path("Id").asText())
+        .filter(c -> !Set.of("running", "paused").contains(c.path("State").asString("")))
+        .map(c -> c.path("Id").asString(""))
         .collect(Collectors.toSet());
   }
 
@@ -385,12 +410,12 @@ public final class Engine {
       throws IOException {
     try (HttpExchange exchange = HttpExchange.openUnchunked(socket, method, version + path, body)) {
       int status = exchange.readHead(timeoutMillis);
-      JsonNode response = JSON.readTree(exchange.readBody(timeoutMillis));
+      JsonNode response = parse(exchange.readBody(timeoutMillis));
       if (status == NOT_FOUND && !method.equals("POST")) {
         return JSON.missingNode();
       }
       if (status / 100 != 2) {
-        throw new ApiException(ErrorKind.REFUSED, "Docker: " + response.path("message").asText());
+        throw new ApiException(ErrorKind.REFUSED, "Docker: " + response.path("message").asString(""));
       }
       return response;
     }

@@ -1,8 +1,9 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An event of the engine.
@@ -12,16 +13,16 @@ import java.time.Instant;
  */
 public record EngineEvent(String kind, String id, JsonNode attributes, Instant time) {
   public static EngineEvent parse(String line) throws IOException {
-    JsonNode event = Engine.JSON.readTree(line);
+    JsonNode event = Engine.parse(line.getBytes(StandardCharsets.UTF_8));
     return new EngineEvent(
-        event.path("Type").asText() + " " + event.path("Action").asText(),
-        event.at("/Actor/ID").asText(),
+        event.path("Type").asString("") + " " + event.path("Action").asString(""),
+        event.at("/Actor/ID").asString(""),
         event.at("/Actor/Attributes"),
-        Instant.EPOCH.plusNanos(event.path("timeNano").asLong()));
+        Instant.EPOCH.plusNanos(event.path("timeNano").asLong(0)));
   }
 
   /** The container that it concerns; empty if there is none. */
   public String container() {
-    return kind.startsWith("container ") ? id : attributes.path("container").asText();
+    return kind.startsWith("container ") ? id : attributes.path("container").asString("");
   }
 }

@@ -1,8 +1,5 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.AddressRanges;
@@ -11,6 +8,9 @@ import io.weft.overlay.registry.NetworkKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A network in the Engine API's JSON. */
 public record EngineNetwork(JsonNode json) {
@@ -72,19 +72,19 @@ public record EngineNetwork(JsonNode json) {
   }
 
   public String id() {
-    return json.path("Id").asText();
+    return json.path("Id").asString("");
   }
 
   public String name() {
-    return json.path("Name").asText();
+    return json.path("Name").asString("");
   }
 
   String driver() {
-    return json.path("Driver").asText();
+    return json.path("Driver").asString("");
   }
 
   public boolean usesWeftIpam() {
-    return json.at("/IPAM/Driver").asText().equals(DRIVER) && !json.path("ConfigOnly").asBoolean();
+    return json.at("/IPAM/Driver").asString("").equals(DRIVER) && !json.path("ConfigOnly").asBoolean(false);
   }
 
   /** Whether the agent created the network, not a user. */
@@ -98,19 +98,19 @@ public record EngineNetwork(JsonNode json) {
 
   /** The label's value, or empty. */
   public String label(String key) {
-    return json.path("Labels").path(key).asText("");
+    return json.path("Labels").path(key).asString("");
   }
 
   /** The prefix of the containers' interface names; empty for the default. */
   public String interfacePrefix() {
-    return json.path("Options").path(DockerOptions.INTERFACE_PREFIX).asText("");
+    return json.path("Options").path(DockerOptions.INTERFACE_PREFIX).asString("");
   }
 
   public NetworkKind kind() {
     if (!driver().equals(DRIVER)) {
       return NetworkKind.POOL;
     }
-    return json.path("Internal").asBoolean() ? NetworkKind.INTERNAL : NetworkKind.OVERLAY;
+    return json.path("Internal").asBoolean(false) ? NetworkKind.INTERNAL : NetworkKind.OVERLAY;
   }
 
   /** The values of {@code --ipam-opt} and, for Weft's own driver, {@code -o}. */
@@ -151,8 +151,8 @@ public record EngineNetwork(JsonNode json) {
           .path(AUXILIARY)
           .forEachEntry(
               (name, ip) ->
-                  auxiliary.add(new AddressRanges.Auxiliary(name, Pool.address(ip.asText()))));
-      String gateway = family.path("Gateway").asText("");
+                  auxiliary.add(new AddressRanges.Auxiliary(name, Pool.address(ip.asString("")))));
+      String gateway = family.path("Gateway").asString("");
       if (part != null
           && !gateway.isEmpty()
           && !Pool.isUsualGateway(subnet(family), Pool.address(gateway))) {
@@ -165,17 +165,17 @@ public record EngineNetwork(JsonNode json) {
   private List<JsonNode> families() {
     return json.at("/IPAM/Config")
         .valueStream()
-        .filter(family -> !range(family).isIpv6() || json.path("EnableIPv6").asBoolean())
+        .filter(family -> !range(family).isIpv6() || json.path("EnableIPv6").asBoolean(false))
         .sorted(Comparator.comparing(family -> range(family).isIpv6()))
         .toList();
   }
 
   private static IpPrefix subnet(JsonNode family) {
-    return Pool.cidr(family.path("Subnet").asText());
+    return Pool.cidr(family.path("Subnet").asString(""));
   }
 
   private static IpPrefix range(JsonNode family) {
-    String given = family.path("IPRange").asText("");
+    String given = family.path("IPRange").asString("");
     return given.isEmpty() ? subnet(family) : Pool.cidr(given);
   }
 
@@ -184,9 +184,9 @@ public record EngineNetwork(JsonNode json) {
     return families().stream()
         .map(
             family ->
-                family.path("Gateway").asText("").isEmpty()
+                family.path("Gateway").asString("").isEmpty()
                     ? Pool.defaultGateway(subnet(family))
-                    : Pool.address(family.path("Gateway").asText()))
+                    : Pool.address(family.path("Gateway").asString("")))
         .toList();
   }
 
@@ -194,7 +194,7 @@ public record EngineNetwork(JsonNode json) {
   public List<IpAddress> excluded() {
     List<IpAddress> excluded = new ArrayList<>();
     for (JsonNode family : json.at("/IPAM/Config")) {
-      String gateway = family.path("Gateway").asText("");
+      String gateway = family.path("Gateway").asString("");
       IpAddress usual = Pool.defaultGateway(subnet(family));
       if (!gateway.isEmpty()) {
         excluded.add(Pool.address(gateway));
@@ -202,7 +202,7 @@ public record EngineNetwork(JsonNode json) {
         // A bridge takes its gateway from the range, so a file may fix this address outside it.
         excluded.add(usual);
       }
-      family.path(AUXILIARY).forEach(ip -> excluded.add(Pool.address(ip.asText())));
+      family.path(AUXILIARY).forEach(ip -> excluded.add(Pool.address(ip.asString(""))));
     }
     return excluded;
   }

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.process.ProcessArguments;
 import java.io.File;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The running dockerd's settings and files. Unlike its API, they are available while it boots.
@@ -54,11 +54,11 @@ record EngineProcess(Path directory, List<String> words) {
     Path config = path(flags("config-file").findFirst().orElse("/etc/docker/daemon.json"));
     JsonNode value =
         Files.exists(config)
-            ? Engine.JSON.readTree(config.toFile()).path(name)
+            ? Engine.parse(Files.readAllBytes(config)).path(name)
             : Engine.JSON.missingNode();
     Stream<JsonNode> values =
-        value.isTextual() || value.isBoolean() ? Stream.of(value) : value.valueStream();
-    return Stream.concat(flags(name), values.map(JsonNode::asText));
+        value.isString() || value.isBoolean() ? Stream.of(value) : value.valueStream();
+    return Stream.concat(flags(name), values.map(item -> item.asString("")));
   }
 
   /** The engine's data directory. */

@@ -1,12 +1,12 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.dns.state.ResolvConf;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads Docker's {@code --dns} settings. A container can edit its resolv.conf, so that is no
@@ -16,7 +16,7 @@ public final class NameServers {
   private NameServers() {}
 
   public static List<InetAddress> ofContainer(JsonNode details) {
-    return ResolvConf.servers(details.at("/HostConfig/Dns").valueStream().map(JsonNode::asText));
+    return ResolvConf.servers(details.at("/HostConfig/Dns").valueStream().map(item -> item.asString("")));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The options of {@code docker network create}. Null and 0 stand for the default.
@@ -36,7 +36,7 @@ public record NetworkOptions(
   public static NetworkOptions parse(JsonNode... sources) {
     Map<String, String> all = new TreeMap<>();
     for (JsonNode source : sources) {
-      source.forEachEntry((key, value) -> all.put(SYNONYMS.getOrDefault(key, key), value.asText()));
+      source.forEachEntry((key, value) -> all.put(SYNONYMS.getOrDefault(key, key), value.asString("")));
     }
     all.remove("encrypted"); // Swarm's option; Weft encrypts every network
     for (String key : all.keySet()) {

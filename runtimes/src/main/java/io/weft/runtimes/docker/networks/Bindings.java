@@ -1,8 +1,5 @@
 package io.weft.runtimes.docker.networks;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
@@ -23,6 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Maps each Docker network to its Weft network. Stored on disk, because the engine's API is not
@@ -57,14 +58,14 @@ public final class Bindings {
     try {
       if (Files.exists(file)) {
         Map<String, Binding> stored = new TreeMap<>();
-        JsonNode json = Engine.JSON.readTree(SecretFiles.read(file));
+        JsonNode json = Engine.parse(SecretFiles.read(file));
         if (!json.isObject()) {
           throw new IOException("not a JSON object");
         }
         json.forEachEntry((id, node) -> stored.put(id, read(node)));
         byDockerId = stored;
       }
-    } catch (IOException | IllegalArgumentException _) {
+    } catch (IOException | IllegalArgumentException | JacksonException _) {
       LOG.warn(
           "event=docker-state-damaged cause=\"cannot read {}; rebuilding it from the engine\"",
           file);
@@ -74,12 +75,12 @@ public final class Bindings {
 
   private static Binding read(JsonNode node) {
     return new Binding(
-        node.required("network").asText(),
-        node.path("creator").asBoolean(),
-        node.path("excluded").valueStream().map(ip -> IpAddress.parse(ip.asText())).toList(),
-        node.path("placeholders").valueStream().map(cidr -> Pool.cidr(cidr.asText())).toList(),
-        node.has("kind") ? NetworkKind.valueOf(node.path("kind").asText()) : null,
-        node.path("interfacePrefix").asText(""));
+        node.required("network").asString(""),
+        node.path("creator").asBoolean(false),
+        node.path("excluded").valueStream().map(ip -> IpAddress.parse(ip.asString(""))).toList(),
+        node.path("placeholders").valueStream().map(cidr -> Pool.cidr(cidr.asString(""))).toList(),
+        node.has("kind") ? NetworkKind.valueOf(node.path("kind").asString("")) : null,
+        node.path("interfacePrefix").asString(""));
   }
 
   /** A snapshot, by Docker's network ID. */

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.outbound;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.nftables.LinuxNftables;
 import io.weft.linux.nftables.Ruleset;
 import io.weft.linux.nftables.Table;
@@ -11,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Keeps ports to the engine's default address while {@code docker_gwbridge} still publishes them on
@@ -29,11 +29,11 @@ final class BindingGuard {
   synchronized void add(String binding, JsonNode portMap) {
     Set<PortRange> all = new HashSet<>(ports);
     for (JsonNode port : portMap) {
-      int first = port.path("HostPort").asInt();
+      int first = port.path("HostPort").asInt(0);
       for (PortRange.Protocol protocol : PortRange.Protocol.values()) {
         if (first != 0
-            && port.path("HostIP").asText("").isEmpty()
-            && protocol.number() == port.path("Proto").asInt()) {
+            && port.path("HostIP").asString("").isEmpty()
+            && protocol.number() == port.path("Proto").asInt(0)) {
           all.add(new PortRange(protocol, first, first));
         }
       }
@@ -51,20 +51,20 @@ final class BindingGuard {
                 details
                     .at("/HostConfig/PortBindings")
                     .path(port.getKey())
-                    .findValuesAsText("HostIp")
+                    .findValuesAsString("HostIp")
                     .stream()
                     .noneMatch(BindingGuard::isWildcard))
         .flatMap(
             port ->
                 port.getValue()
                     .valueStream()
-                    .filter(binding -> isWildcard(binding.path("HostIp").asText()))
+                    .filter(binding -> isWildcard(binding.path("HostIp").asString("")))
                     .map(
                         binding ->
                             PortRange.parse(
                                 port.getKey().replaceFirst(".*/", "")
                                     + "/"
-                                    + binding.path("HostPort").asText())));
+                                    + binding.path("HostPort").asString(""))));
   }
 
   static boolean isWildcard(String address) {

@@ -1,8 +1,5 @@
 package io.weft.runtimes.docker.outbound;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.vxlan.desired.DeviceNames;
 import java.util.List;
@@ -10,6 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The options that {@code docker_gwbridge} should have.
@@ -57,9 +57,9 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
 
   private static Map<String, String> options(JsonNode network) {
     Map<String, String> options = new TreeMap<>();
-    network.path("Options").forEachEntry((key, value) -> options.put(key, value.asText()));
+    network.path("Options").forEachEntry((key, value) -> options.put(key, value.asString("")));
     options.remove(IPV4);
-    options.put(IPV6, Boolean.toString(network.path("EnableIPv6").asBoolean()));
+    options.put(IPV6, Boolean.toString(network.path("EnableIPv6").asBoolean(false)));
     IMPLIED.forEach(options::remove);
     return options;
   }
@@ -67,7 +67,7 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
   /** The options that the network's creator chose, which override the defaults. */
   private Map<String, String> explicit() {
     Map<String, String> options = options(existing);
-    Stream.of(existing.path("Labels").path(INHERITED_LABEL).asText().split(",", -1))
+    Stream.of(existing.path("Labels").path(INHERITED_LABEL).asString("").split(",", -1))
         .forEach(options::remove);
     return options;
   }
@@ -93,7 +93,7 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
         wanted.getOrDefault(BINDING, ""),
         mtu.matches("[0-9]{1,5}") ? Integer.parseInt(mtu) : 0,
         wanted.containsKey(IPV6),
-        existing.path("Internal").asBoolean() ? List.of("--internal") : unsupported.toList());
+        existing.path("Internal").asBoolean(false) ? List.of("--internal") : unsupported.toList());
   }
 
   /** The options that must change, without their common prefix. */
@@ -137,16 +137,16 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
     wanted.forEach(options::put);
 
     ObjectNode labels = spec.putObject("Labels");
-    existing.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+    existing.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asString("")));
     wanted.keySet().removeAll(explicit().keySet());
     labels.put(INHERITED_LABEL, String.join(",", wanted.keySet()));
 
     ArrayNode subnets = spec.putObject("IPAM").put("Driver", "default").putArray("Config");
     for (JsonNode subnet : existing.at("/IPAM/Config")) {
-      if (ipv6 || !subnet.path("Subnet").asText().contains(":")) {
+      if (ipv6 || !subnet.path("Subnet").asString("").contains(":")) {
         // Some engines list a gateway with a prefix length, which they do not accept.
-        String gateway = subnet.path("Gateway").asText("").replaceFirst("/.*", "");
-        subnets.add(subnet.<ObjectNode>deepCopy().put("Gateway", gateway));
+        String gateway = subnet.path("Gateway").asString("").replaceFirst("/.*", "");
+        subnets.add(subnet.asObject().deepCopy().put("Gateway", gateway));
       }
     }
     return spec;

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.outbound;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.hostnet.gateway.HostAccess;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.netlink.NetlinkException;
@@ -30,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Decides how a container leaves its network. If Join names Weft's gateway, the default route leads
@@ -187,7 +187,7 @@ public final class DefaultRoutes implements AutoCloseable {
         && (bridge.outbound().ipv6()
             || join.at(BINDINGS)
                 .valueStream()
-                .anyMatch(port -> port.path("HostIP").asText("").contains(":")));
+                .anyMatch(port -> port.path("HostIP").asString("").contains(":")));
   }
 
   static List<IpAddress> nextHops(LocalEndpoint gateway, LocalEndpoint client) {

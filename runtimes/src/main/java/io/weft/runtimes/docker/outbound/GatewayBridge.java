@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.outbound;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import io.weft.overlay.agent.control.Problem;
@@ -18,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Gives {@code docker_gwbridge} the engine's defaults. Docker ignores them when it creates that
@@ -122,7 +122,7 @@ public final class GatewayBridge {
     if (found.severity() == Problem.Severity.FAIL
         && join.at("/Options/com.docker.network.portmap")
             .valueStream()
-            .anyMatch(port -> port.path("HostIP").asText("").isEmpty())) {
+            .anyMatch(port -> port.path("HostIP").asString("").isEmpty())) {
       throw new ApiException(
           ErrorKind.REFUSED,
           "%s; give -p a host address, or %s".formatted(found.message(), found.remedy()));
@@ -214,7 +214,7 @@ public final class GatewayBridge {
     }
     JsonNode existing = settings.existing();
     if (!existing.isMissingNode()) {
-      engine.removeNetwork(existing.path("Id").asText());
+      engine.removeNetwork(existing.path("Id").asString(""));
     }
     engine.createNetwork(settings.request());
     return null;

@@ -1,6 +1,5 @@
 package io.weft.runtimes.docker.outbound;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -34,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Publishes the ports of containers that use Weft's gateway. NAT needs no socket, but as in Docker,
@@ -253,7 +253,7 @@ public final class HostPorts implements AutoCloseable {
    */
   private static @Nullable IpAddress address(
       LocalEndpoint endpoint, JsonNode binding, OutboundSettings settings) {
-    String given = binding.path("HostIP").asText("");
+    String given = binding.path("HostIP").asString("");
     String text = given.isEmpty() ? settings.binding() : given;
     if (text.isEmpty()) {
       return settings.ipv6() ? null : ANY_IPV4;
@@ -275,7 +275,7 @@ public final class HostPorts implements AutoCloseable {
       List<PortMapping> taken) {
     Protocol protocol =
         Stream.of(Protocol.TCP, Protocol.UDP, Protocol.SCTP)
-            .filter(p -> p.number() == binding.path("Proto").asInt())
+            .filter(p -> p.number() == binding.path("Proto").asInt(0))
             .findFirst()
             .orElseThrow(() -> new ApiException(ErrorKind.USAGE, "-p takes tcp, udp or sctp"));
     NatFamilies nat = endpoint.options().nat();
@@ -286,17 +286,17 @@ public final class HostPorts implements AutoCloseable {
           ErrorKind.USAGE,
           "Weft cannot publish SCTP ports while the engine has iptables off; use a network with --docker-interfaces hidden");
     }
-    int first = binding.path("HostPort").asInt();
+    int first = binding.path("HostPort").asInt(0);
     int attempts =
         first == 0
             ? DYNAMIC_ATTEMPTS
-            : Math.max(1, binding.path("HostPortEnd").asInt() - first + 1);
+            : Math.max(1, binding.path("HostPortEnd").asInt(0) - first + 1);
     String cause = "port is already allocated";
     for (int i = 0; i < attempts; i++) {
       try {
         HostPort host = new HostPort(address, first == 0 ? freePort(protocol, address) : first + i);
         if (taken.stream().noneMatch(o -> o.protocol() == protocol && o.host().overlaps(host))) {
-          PortMapping mapping = new PortMapping(protocol, host, binding.path("Port").asInt());
+          PortMapping mapping = new PortMapping(protocol, host, binding.path("Port").asInt(0));
           reserve(endpoint.owner(), mapping);
           return mapping;
         }

@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.outbound;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.security.files.SecretFiles;
 import java.io.IOException;
@@ -9,6 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The options of {@code docker_gwbridge} that containers with one interface must follow too. They
@@ -28,13 +29,13 @@ record OutboundSettings(String binding, int mtu, boolean ipv6, List<String> unsu
 
   static OutboundSettings load(Path file) {
     try {
-      JsonNode json = Engine.JSON.readTree(SecretFiles.read(file));
+      JsonNode json = Engine.parse(SecretFiles.read(file));
       return new OutboundSettings(
-          json.required("binding").asText(),
-          json.path("mtu").asInt(),
-          json.path("ipv6").asBoolean(),
-          json.path("unsupported").valueStream().map(JsonNode::asText).toList());
-    } catch (IOException | IllegalArgumentException _) {
+          json.required("binding").asString(""),
+          json.path("mtu").asInt(0),
+          json.path("ipv6").asBoolean(false),
+          json.path("unsupported").valueStream().map(item -> item.asString("")).toList());
+    } catch (IOException | JacksonException _) {
       return UNKNOWN;
     }
   }

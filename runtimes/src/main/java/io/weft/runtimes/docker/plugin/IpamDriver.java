@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.plugin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
@@ -37,6 +35,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Docker's remote IPAM protocol. Addresses come from this host's blocks, so they need no quorum.
@@ -81,7 +81,7 @@ public final class IpamDriver {
 
   public ObjectNode requestPool(JsonNode request) {
     Pool pool =
-        request.path("V6").asBoolean()
+        request.path("V6").asBoolean(false)
             ? grantPool(request)
             : networks.pending().track(() -> grantPool(request));
     return Engine.JSON
@@ -92,11 +92,11 @@ public final class IpamDriver {
 
   private Pool grantPool(JsonNode request) {
     String name = NetworkOptions.parse(request.path("Options")).network();
-    String given = request.path("Pool").asText("");
-    String subPool = request.path("SubPool").asText("");
+    String given = request.path("Pool").asString("");
+    String subPool = request.path("SubPool").asString("");
     Pool pool =
         given.isEmpty()
-            ? choosePool(name, request.path("V6").asBoolean())
+            ? choosePool(name, request.path("V6").asBoolean(false))
             : new Pool(
                 Pool.cidr(given), Pool.cidr(subPool.isEmpty() ? given : subPool), randomId());
     IpPrefix subnet = pool.subnet();
@@ -211,7 +211,7 @@ public final class IpamDriver {
   }
 
   public void releasePool(JsonNode request) {
-    Pool pool = Pool.parse(request.path("PoolID").asText());
+    Pool pool = Pool.parse(request.path("PoolID").asString(""));
     unused.remove(pool);
     creating.remove(pool);
     networks.pending().released(pool);
@@ -222,8 +222,8 @@ public final class IpamDriver {
   }
 
   public ObjectNode requestAddress(JsonNode request) throws IOException {
-    Pool pool = Pool.parse(request.path("PoolID").asText());
-    String given = request.path("Address").asText("");
+    Pool pool = Pool.parse(request.path("PoolID").asString(""));
+    String given = request.path("Address").asString("");
     IpAddress wanted = given.isEmpty() ? null : Pool.address(given);
     // Every host has the same gateway, so it is excluded and not allocated.
     IpAddress address =
@@ -323,8 +323,8 @@ public final class IpamDriver {
    * endpoint.
    */
   void releaseAddress(JsonNode request) {
-    InetAddress address = Pool.address(request.path("Address").asText()).toInetAddress();
-    held(Pool.parse(request.path("PoolID").asText())).stream()
+    InetAddress address = Pool.address(request.path("Address").asString("")).toInetAddress();
+    held(Pool.parse(request.path("PoolID").asString(""))).stream()
         .filter(e -> e.record().ips().contains(address))
         .forEach(e -> releases.release(e.owner()));
   }

@@ -1,8 +1,5 @@
 package io.weft.runtimes.docker.plugin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.linux.ip.IpAddress;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.linux.ip.MacAddress;
@@ -40,6 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Docker's remote network driver protocol. */
 public final class NetworkDriver {
@@ -96,14 +96,14 @@ public final class NetworkDriver {
   void createNetwork(JsonNode request) {
     JsonNode options = request.path("Options").path("com.docker.network.generic");
     var _ = NetworkOptions.parse(options);
-    boolean internal = request.path("Options").path("com.docker.network.internal").asBoolean();
-    options.forEachEntry((key, value) -> DockerOptions.check(key, value.asText(), internal));
+    boolean internal = request.path("Options").path("com.docker.network.internal").asBoolean(false);
+    options.forEachEntry((key, value) -> DockerOptions.check(key, value.asString(""), internal));
     JsonNode ipv4 = request.path("IPv4Data");
     if (ipv4.size() != 1 || request.path("IPv6Data").size() > 1) {
       throw new ApiException(
           ErrorKind.USAGE, "a network needs one IPv4 subnet and at most one IPv6 subnet");
     }
-    if (!ipv4.path(0).path("AddressSpace").asText().equals(EngineNetwork.DRIVER)) {
+    if (!ipv4.path(0).path("AddressSpace").asString("").equals(EngineNetwork.DRIVER)) {
       throw new ApiException(
           ErrorKind.USAGE,
           "Docker's own addresses are not unique across hosts; add --ipam-driver weft, or in Compose add 'ipam: {driver: weft}' next to 'driver: weft'");
@@ -111,15 +111,15 @@ public final class NetworkDriver {
     for (JsonNode family : List.of(ipv4, request.path("IPv6Data"))) {
       for (JsonNode data : family) {
         checkGateway(data);
-        ipam.checkOverlay(Pool.cidr(data.path("Pool").asText()));
+        ipam.checkOverlay(Pool.cidr(data.path("Pool").asString("")));
       }
     }
   }
 
   /** Accepts a custom gateway only next to an {@code ip_range}, where files routinely name one. */
   private void checkGateway(JsonNode data) {
-    IpPrefix subnet = Pool.cidr(data.path("Pool").asText());
-    String given = data.path("Gateway").asText("");
+    IpPrefix subnet = Pool.cidr(data.path("Pool").asString(""));
+    String given = data.path("Gateway").asString("");
     if (!given.isEmpty()
         && !Pool.isUsualGateway(subnet, Pool.address(given))
         && !ipam.isNarrowed(subnet)) {
@@ -141,7 +141,7 @@ public final class NetworkDriver {
     JsonNode given = request.path("Interface");
     List<InetAddress> ips =
         ADDRESS_KEYS.stream()
-            .map(key -> given.path(key).asText(""))
+            .map(key -> given.path(key).asString(""))
             .filter(text -> !text.isEmpty())
             .map(text -> Pool.address(text).toInetAddress())
             .toList();
@@ -160,7 +160,7 @@ public final class NetworkDriver {
                         .findFirst()
                         .orElse(owner))
             .toList();
-    String macText = given.path("MacAddress").asText("");
+    String macText = given.path("MacAddress").asString("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
     AttachmentOptions options = AttachmentOptions.parse(request.path("Options"));
 
@@ -220,7 +220,7 @@ public final class NetworkDriver {
 
   ObjectNode join(JsonNode request) throws IOException {
     Owner owner = owner(request);
-    String netns = sandboxes.pathOf(request.required("SandboxKey").asText());
+    String netns = sandboxes.pathOf(request.required("SandboxKey").asString(""));
     String prefix = interfacePrefix(owner, netns);
     Optional<StartingContainer> container =
         containers.identify(owner, !request.at("/Options/com.docker.network.portmap").isEmpty());
@@ -321,7 +321,7 @@ public final class NetworkDriver {
   }
 
   private static String id(JsonNode request, String key) {
-    String id = request.path(key).asText();
+    String id = request.path(key).asString("");
     if (!id.matches("[0-9a-z]{12,64}")) {
       throw new ApiException(ErrorKind.USAGE, key + " is missing or is not a Docker ID");
     }

@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.plugin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -23,6 +21,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One call of Docker's plugin protocol, a JSON POST. Each has its own connection, because a
@@ -84,7 +85,7 @@ public final class PluginHandler extends SimpleChannelInboundHandler<FullHttpReq
       return result == null
           ? error(HttpResponseStatus.NOT_FOUND, "unknown call")
           : response(HttpResponseStatus.OK, result);
-    } catch (ApiException | IllegalArgumentException | IOException e) {
+    } catch (ApiException | IllegalArgumentException | IOException | JacksonException e) {
       return error(HttpResponseStatus.INTERNAL_SERVER_ERROR, e.getMessage());
     } catch (RuntimeException e) {
       LOG.warn("event=docker-call-failed call={}", path, e);

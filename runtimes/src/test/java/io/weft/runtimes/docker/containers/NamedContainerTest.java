@@ -2,8 +2,6 @@ package io.weft.runtimes.docker.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.weft.overlay.dns.Attachment;
 import io.weft.runtimes.docker.engine.EngineNetwork;
 import io.weft.runtimes.docker.engine.EngineNetworkTest;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 class NamedContainerTest {
 

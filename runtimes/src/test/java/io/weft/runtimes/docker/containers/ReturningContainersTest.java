@@ -31,7 +31,7 @@ class ReturningContainersTest {
     rig.control.commit(createNetwork("blue", "10.40.0.0/16"));
     rig.networks.reconcile();
     rig.follower.resync();
-    pool = rig.ipam.requestPool(json("Pool: 10.40.0.0/16")).path("PoolID").asText();
+    pool = rig.ipam.requestPool(json("Pool: 10.40.0.0/16")).path("PoolID").asString();
     address = requestAddress();
     endpoint = rig.control.ownedBy(Owner.Kind.DOCKER_IPAM).getFirst();
   }
@@ -94,6 +94,6 @@ class ReturningContainersTest {
   }
 
   private String requestAddress() throws IOException {
-    return rig.ipam.requestAddress(json("PoolID: '" + pool + "'")).path("Address").asText();
+    return rig.ipam.requestAddress(json("PoolID: '" + pool + "'")).path("Address").asString();
   }
 }

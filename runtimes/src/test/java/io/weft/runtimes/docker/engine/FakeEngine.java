@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -20,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** The Engine API's networks, containers and past events, on a Unix socket. */
 public final class FakeEngine implements AutoCloseable {
@@ -47,12 +46,12 @@ public final class FakeEngine implements AutoCloseable {
 
   public String add(JsonNode spec) {
     String id = "network" + ids.incrementAndGet();
-    networks.put(id, spec.<ObjectNode>deepCopy().put("Id", id));
+    networks.put(id, spec.asObject().deepCopy().put("Id", id));
     return id;
   }
 
   public List<String> names() {
-    return networks.values().stream().map(network -> network.path("Name").asText()).toList();
+    return networks.values().stream().map(network -> network.path("Name").asString()).toList();
   }
 
   private void serve() {
@@ -99,7 +98,7 @@ public final class FakeEngine implements AutoCloseable {
       case "DELETE" -> networks.remove(line[1].substring("/networks/".length()));
       default ->
           networks.values().stream()
-              .filter(network -> line[1].equals("/networks/" + network.path("Name").asText()))
+              .filter(network -> line[1].equals("/networks/" + network.path("Name").asString()))
               .map(Object.class::cast)
               .findFirst()
               .orElse(networks.values());

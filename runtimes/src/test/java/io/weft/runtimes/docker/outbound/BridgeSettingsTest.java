@@ -2,12 +2,12 @@ package io.weft.runtimes.docker.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.plugin.DriverRig;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class BridgeSettingsTest {
   private static final String BINDING = "com.docker.network.bridge.host_binding_ipv4";
@@ -34,8 +34,8 @@ class BridgeSettingsTest {
     var defaults =
         BridgeSettings.defaults(network(Map.of(ICC, "true", MODE, "nat-unprotected")), NONE);
     JsonNode options = new BridgeSettings(defaults, NONE).request().path("Options");
-    assertThat(options.path(ICC).asText()).isEqualTo("false");
-    assertThat(options.path(MODE).asText()).isEqualTo("nat");
+    assertThat(options.path(ICC).asString()).isEqualTo("false");
+    assertThat(options.path(MODE).asString()).isEqualTo("nat");
   }
 
   @Test
@@ -51,8 +51,8 @@ class BridgeSettingsTest {
 
     JsonNode replaced = settings.request();
     assertThat(replaced.path("EnableIPv6").asBoolean()).isTrue();
-    assertThat(replaced.path("Options").path(MTU).asText()).isEqualTo("1300");
-    assertThat(replaced.at("/IPAM/Config/0/Subnet").asText()).isEqualTo("10.9.0.0/24");
+    assertThat(replaced.path("Options").path(MTU).asString()).isEqualTo("1300");
+    assertThat(replaced.at("/IPAM/Config/0/Subnet").asString()).isEqualTo("10.9.0.0/24");
     assertThat(new BridgeSettings(defaults, replaced).differences()).isEmpty();
 
     BridgeSettings reverted = new BridgeSettings(Map.of(), replaced);

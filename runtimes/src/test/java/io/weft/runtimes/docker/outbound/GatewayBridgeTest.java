@@ -4,8 +4,6 @@ import static io.weft.runtimes.docker.plugin.DriverRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.runtimes.docker.engine.Engine;
 import io.weft.runtimes.docker.engine.FakeEngine;
 import java.io.IOException;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Joins that arrive while the engine boots, or while the agent replaces the gateway bridge. */
 @EnabledOnOs(OS.LINUX)

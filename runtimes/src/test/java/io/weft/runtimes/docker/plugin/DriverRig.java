@@ -1,7 +1,5 @@
 package io.weft.runtimes.docker.plugin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.overlay.registry.networks.NetworkCommands;
 import io.weft.runtimes.docker.agent.LocalControlPlane;
@@ -20,6 +18,8 @@ import io.weft.runtimes.docker.networks.NetworkController;
 import io.weft.vxlan.desired.NatFamilies;
 import java.io.IOException;
 import java.nio.file.Path;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The IPAM driver and the network controller, between a fake engine and a real registry. */
 public final class DriverRig implements AutoCloseable {

@@ -5,7 +5,6 @@ import static io.weft.runtimes.docker.plugin.DriverRig.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.overlay.endpoint.Owner;
 import io.weft.runtimes.docker.engine.Pool;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 class IpamDriverTest {
   @AutoClose private final DriverRig rig;
@@ -131,11 +131,11 @@ class IpamDriverTest {
   }
 
   private Pool pool(String fields) throws IOException {
-    return Pool.parse(rig.ipam.requestPool(json(fields)).path("PoolID").asText());
+    return Pool.parse(rig.ipam.requestPool(json(fields)).path("PoolID").asString());
   }
 
   private String address(Pool pool, String fields) throws IOException {
-    return rig.ipam.requestAddress(request(pool, fields)).path("Address").asText();
+    return rig.ipam.requestAddress(request(pool, fields)).path("Address").asString();
   }
 
   private static JsonNode request(Pool pool, String fields) throws IOException {

@@ -1,6 +1,5 @@
 package io.weft.simulator.checker.linear;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.Operation;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks linearizability per key. Values are {@code [key, value]}, as in Jepsen's independent

@@ -1,11 +1,11 @@
 package io.weft.simulator.checker.linear;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Models a network name, which belongs to at most one network. Each operation returns the ID of the
@@ -89,6 +89,6 @@ public final class NetworkNames implements SequentialModel<String> {
   }
 
   private static String id(JsonNode answer) {
-    return answer.asText();
+    return answer.asString("");
   }
 }

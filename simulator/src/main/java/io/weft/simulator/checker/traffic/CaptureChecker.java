@@ -1,6 +1,5 @@
 package io.weft.simulator.checker.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.FaultSpan;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * INV-SEC-1: no endpoint traffic appears on the underlay in plaintext. A clean capture counts only
@@ -50,7 +50,7 @@ public final class CaptureChecker implements Checker {
                 Math.min(talked.sum(FlowResult::arrived), mayUseLinks ? 1 : Long.MAX_VALUE))
             .ifPresent(gaps::add);
       } else if (value != null && value.has("inClear")) { // older history format
-        inClear = value.path("inClear").asLong();
+        inClear = value.path("inClear").asLong(0);
         checked++;
       } else {
         gaps.add("the packet capture failed");

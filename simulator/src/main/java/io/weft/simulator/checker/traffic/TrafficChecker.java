@@ -1,6 +1,5 @@
 package io.weft.simulator.checker.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.simulator.checker.Checker;
 import io.weft.simulator.checker.Verdict;
 import io.weft.simulator.history.FaultSpan;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks one round of endpoint traffic.
@@ -63,7 +63,7 @@ public final class TrafficChecker implements Checker {
       // Older histories kept only totals.
       for (JsonNode sums : value.path("talks")) {
         checked++;
-        if (sums.path("wrong").asLong() > 0) {
+        if (sums.path("wrong").asLong(0) > 0) {
           violations.add(
               new Verdict.Violation(
                   NET, line.timeNanos(), "the echoed data differs from what was sent: " + sums));

@@ -1,7 +1,5 @@
 package io.weft.simulator.checker.traffic;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.weft.simulator.history.FaultSpan;
 import io.weft.simulator.history.Operation;
 import java.util.List;
@@ -9,6 +7,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A round's traffic results: the value of the operation {@value #F}. Times are on the history's
@@ -26,7 +27,12 @@ public record TrafficResult(
   /** The operation's name in a history. */
   public static final String F = "talked";
 
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON =
+      JsonMapper.builder()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          // Runs of earlier releases lack the numbers and flags that were added since.
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
 
   /**
    * Packet counts from the underlay capture.

@@ -1,8 +1,5 @@
 package io.weft.simulator.fleet.checks;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.overlay.agent.HostCore;
 import io.weft.overlay.records.EndpointRecord;
 import io.weft.overlay.registry.Lease;
@@ -21,6 +18,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The clients' history of attaches and detaches, for the chaos suite's checkers: no address is

@@ -1,8 +1,5 @@
 package io.weft.simulator.fleet.faults;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.weft.simulator.fleet.model.Fleet;
 import io.weft.simulator.fleet.model.RelayGraph;
 import io.weft.simulator.history.FaultSpan;
@@ -12,6 +9,9 @@ import io.weft.simulator.scenario.FaultSpec;
 import io.weft.simulator.scenario.FaultText;
 import io.weft.simulator.scenario.Protocol;
 import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Records a fault in the history in the chaos suite's format, so that its checkers can excuse the

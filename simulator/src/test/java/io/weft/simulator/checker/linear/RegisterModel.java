@@ -1,7 +1,7 @@
 package io.weft.simulator.checker.linear;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Jepsen's register with {@code read}, {@code write} and {@code cas}. The latter takes {@code

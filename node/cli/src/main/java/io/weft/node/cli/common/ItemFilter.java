@@ -1,6 +1,5 @@
 package io.weft.node.cli.common;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
 import java.lang.reflect.RecordComponent;
@@ -12,6 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The {@code --filter} conditions of a list. As in Docker, values of one key are alternatives. */
 public final class ItemFilter implements Predicate<JsonNode> {
@@ -46,7 +46,7 @@ public final class ItemFilter implements Predicate<JsonNode> {
       String group = negated || field.equals("labels") ? filter : field;
       Predicate<JsonNode> equal = item -> matches(field, item.path(field), wanted);
       Predicate<JsonNode> partOfName =
-          item -> field.equals("name") && item.path(field).asText().contains(wanted);
+          item -> field.equals("name") && item.path(field).asString("").contains(wanted);
       conditions.merge(group, negated ? equal.negate() : equal.or(partOfName), Predicate::or);
     }
   }
@@ -81,9 +81,9 @@ public final class ItemFilter implements Predicate<JsonNode> {
     if (value.isObject()) {
       String[] entry = wanted.split("=", 2);
       return value.has(entry[0])
-          && (entry.length == 1 || value.path(entry[0]).asText().equals(entry[1]));
+          && (entry.length == 1 || value.path(entry[0]).asString("").equals(entry[1]));
     }
-    String text = value.asText("");
+    String text = value.asString("");
     return text.equals(wanted)
         || (type.isId(field) && wanted.length() >= MIN_ID_PREFIX && text.startsWith(wanted))
         || (field.equals(type.hostField) && hostName.apply(text).equals(wanted));

@@ -1,6 +1,5 @@
 package io.weft.node.cli.common;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.Json;
 import io.weft.node.table.Table;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** The flags of every command that lists a resource. */
 public final class ListOptions {
@@ -37,7 +37,7 @@ public final class ListOptions {
     for (String filter : filters) {
       if (filter.startsWith("network=")) {
         String name = filter.substring("network=".length());
-        List<String> known = Json.convert(response, JsonNode.class).findValuesAsText("network");
+        List<String> known = Json.convert(response, JsonNode.class).findValuesAsString("network");
         output.noteIfMistyped(name, known);
       }
     }
@@ -54,7 +54,7 @@ public final class ListOptions {
     return Json.convert(response, JsonNode.class)
         .path(type.plural)
         .valueStream()
-        .map(item -> Table.printable(item.path(type.keys.getFirst()).asText()) + "\n")
+        .map(item -> Table.printable(item.path(type.keys.getFirst()).asString("")) + "\n")
         .collect(Collectors.joining());
   }
 }

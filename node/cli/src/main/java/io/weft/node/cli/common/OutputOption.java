@@ -1,9 +1,5 @@
 package io.weft.node.cli.common;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.weft.node.api.Json;
 import io.weft.overlay.input.InputText;
 import io.weft.overlay.input.Nearest;
@@ -14,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
 /** The {@code -o} flag, and printing in the format that it selects. */
 public final class OutputOption {
@@ -76,13 +78,17 @@ public final class OutputOption {
   public static String yaml(Object answer) {
     YAMLFactory factory =
         YAMLFactory.builder()
-            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-            .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
+            .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+            .enable(YAMLWriteFeature.MINIMIZE_QUOTES)
             .stringQuotingChecker(new YamlQuoting())
             .build();
     try {
-      return new ObjectMapper(factory).writeValueAsString(answer);
-    } catch (JsonProcessingException e) {
+      return YAMLMapper.builder(factory)
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
+          .build()
+          .writeValueAsString(answer);
+    } catch (JacksonException e) {
       throw new IllegalStateException("cannot serialize as YAML", e);
     }
   }

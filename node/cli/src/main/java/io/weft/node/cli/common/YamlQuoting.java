@@ -1,7 +1,7 @@
 package io.weft.node.cli.common;
 
-import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import java.util.regex.Pattern;
+import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
 /** Quotes strings that a YAML 1.1 or 1.2 parser would read as another type. */
 final class YamlQuoting extends StringQuotingChecker.Default {
@@ -18,6 +18,7 @@ final class YamlQuoting extends StringQuotingChecker.Default {
       | [-+]? (0x[0-9a-f_]+ | 0[ob][0-9_]+ | [.]inf | [.]nan)
       | [0-9]{4}-[0-9]{1,2}-[0-9].*                             # timestamp
       | ~ | = | <<
+      | (?s) .*[\\x85\\u2028\\u2029].*                          # line breaks only in YAML 1.1
       """,
           Pattern.COMMENTS | Pattern.CASE_INSENSITIVE);
 

@@ -1,6 +1,5 @@
 package io.weft.node.cli.members;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.weft.node.api.Json;
 import io.weft.node.api.PayloadText;
 import io.weft.node.api.view.EventView;
@@ -19,6 +18,7 @@ import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "events",

@@ -1,9 +1,5 @@
 package io.weft.node.cli.networks;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.weft.linux.ip.IpPrefix;
 import io.weft.node.api.ApiException;
 import io.weft.node.api.ErrorKind;
@@ -18,6 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Translates Flannel's {@code net-conf.json} into a network. */
 final class FlannelFile {
@@ -41,12 +40,8 @@ final class FlannelFile {
   static NetworkCreation read(Path file, NetworkCreation flags, Consumer<String> notes) {
     FlannelFile flannel = new FlannelFile(file);
     try {
-      flannel.flatten(
-          "",
-          new ObjectMapper()
-              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-              .readTree(InputFiles.read(file, MAX_KIB)));
-    } catch (JsonProcessingException e) {
+      flannel.flatten("", new ObjectMapper().readTree(InputFiles.read(file, MAX_KIB)));
+    } catch (JacksonException e) {
       int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
       throw flannel.invalid("invalid JSON on line " + line + "; expected Flannel's net-conf.json");
     }
@@ -62,7 +57,7 @@ final class FlannelFile {
       if (value.isObject() && key.equalsIgnoreCase("Backend")) {
         flatten(key + ".", value);
       } else if (!value.isNull()) {
-        values.put(key, value.isTextual() ? value.asText() : value.toString());
+        values.put(key, value.isString() ? value.asString() : value.toString());
       }
     }
   }

@@ -30,6 +30,7 @@ class YamlQuotingTest {
             "null",
             "*a",
             " a",
+            "a\u0085b",
             "a: b")) {
       Object parsed = new Yaml().load(OutputOption.yaml(Map.of(text, text)));
       assertThat(parsed).isEqualTo(Map.of(text, text));
