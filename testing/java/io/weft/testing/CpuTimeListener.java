@@ -14,6 +14,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
 
 /**
  * Records what each test class costs, for {@code .ci/run}. A line has the CPU seconds, the elapsed
@@ -24,14 +25,20 @@ import org.junit.platform.launcher.TestIdentifier;
  */
 public final class CpuTimeListener implements TestExecutionListener {
   private static final Path FILE = Path.of("target", "cpu-tests.txt");
-  private static final Optional<Path> CGROUP = enterCgroup();
 
+  private Optional<Path> cgroup = Optional.empty();
   private long startedNanos;
   private long startedCpuMicros;
 
+  /** Maven's own JVM creates listeners too, but only to discover tests. */
+  @Override
+  public void testPlanExecutionStarted(TestPlan plan) {
+    cgroup = enterCgroup();
+  }
+
   @Override
   public void executionStarted(TestIdentifier test) {
-    if (CGROUP.isPresent() && topLevelClass(test).isPresent()) {
+    if (cgroup.isPresent() && topLevelClass(test).isPresent()) {
       startedNanos = System.nanoTime();
       startedCpuMicros = cpuMicros();
     }
@@ -39,7 +46,7 @@ public final class CpuTimeListener implements TestExecutionListener {
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-    if (CGROUP.isPresent()) {
+    if (cgroup.isPresent()) {
       topLevelClass(test).ifPresent(this::record);
     }
   }
@@ -66,21 +73,23 @@ public final class CpuTimeListener implements TestExecutionListener {
         : Optional.empty();
   }
 
-  private static long cpuMicros() {
+  private long cpuMicros() {
     return Long.parseLong(
-        line(CGROUP.orElseThrow().resolve("cpu.stat"), "usage_usec .*")
+        line(cgroup.orElseThrow().resolve("cpu.stat"), "usage_usec .*")
             .orElseThrow()
             .split(" ", -1)[1]);
   }
 
+  /** A JVM that a test starts stays in the cgroup of that test's JVM. */
   private static Optional<Path> enterCgroup() {
-    Optional<String> stage = line(Path.of("/proc/self/cgroup"), "0::/weft-ci-[^/]*");
-    if (stage.isEmpty()) {
+    String pid = Long.toString(ProcessHandle.current().pid());
+    Optional<String> current =
+        line(Path.of("/proc/self/cgroup"), "0::/weft-ci-[^/]*(/" + pid + ")?");
+    if (current.isEmpty()) {
       return Optional.empty();
     }
     String mount = line(Path.of("/proc/mounts"), "\\S+ \\S+ cgroup2 .*").orElseThrow();
-    String pid = Long.toString(ProcessHandle.current().pid());
-    Path own = Path.of(mount.split(" ", -1)[1], stage.get().substring("0::".length()), pid);
+    Path own = Path.of(mount.split(" ", -1)[1], current.get().split("/", -1)[1], pid);
     try {
       Files.writeString(Files.createDirectories(own).resolve("cgroup.procs"), pid);
     } catch (IOException e) {
