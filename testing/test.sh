@@ -118,6 +118,24 @@ memory_flags() {
     printf ' %s' '-XX:+UseTransparentHugePages'
 }
 
+# The tests of lab and chaos run the launcher's build. This guess only saves time: a test that finds
+# the build outdated rebuilds it.
+needs_launcher_build() { # MAVEN_ARGUMENT...
+  case " $* " in
+    *' -DskipTests '*) return 1 ;;
+    *' -pl '*) case " $* " in *[\ ,-]lab[\ ,]* | *[\ ,-]chaos[\ ,]* | *[\ ,-]kubernetes[\ ,]*) ;; *) return 1 ;; esac ;;
+  esac
+  for arg; do
+    case $arg in
+      -Dtest=*)
+        printf '%s\n' "${arg#*=}" | tr , '\n' | sed 's/[#$].*//; s/\.java$//; s|.*[./]||' |
+          xargs -I {} find "$home/lab/src/test" "$home/chaos/src/test" -name {}.java | grep -q .
+        return
+        ;;
+    esac
+  done
+}
+
 test_command() { # [OPTION...] MAVEN_ARGUMENT...
   # shellcheck source=/dev/null
   case " $* " in *' --affected '*) . "$home/testing/affected/command.sh" && affected_command "$@"; return ;; esac
@@ -137,10 +155,7 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
   done
   find_maven
   PATH=$PATH:/usr/sbin:/sbin
-  if [ "$all" = yes ]; then
-    ensure_built # container images are built from target/dist
-    set -- -DexcludedGroups= "$@"
-  fi
+  [ "$all" = no ] || set -- -DexcludedGroups= "$@"
   if [ "$rerun" = yes ]; then
     [ -f "$to_rerun" ] || fail 2 "no run has finished yet: run ./weft test first"
     read -r selection excluded <"$to_rerun"
@@ -157,6 +172,7 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
     fail 5 "cannot write to $home/target: run the tests as the owner of this checkout"
   rm -f "$home"/*/target/*-tests.txt "$home"/*/*/target/*-tests.txt "$test_log.status"
 
+  ! needs_launcher_build "$@" || ensure_built background
   echo "weft: building and testing (log: target/weft-test.log)..."
   {
     MAVEN_OPTS="$(memory_flags) ${MAVEN_OPTS:-}"
@@ -164,6 +180,7 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
     run_maven verify -Dmaven.test.failure.ignore=true "-Dtest.jvm.extra=$(memory_flags)" "$@" 2>&1
     echo $? >"$test_log.status"
   } | tee "$test_log" | $filter
+  wait
   code=$(cat "$test_log.status") || code=1
   if ! total=$(show_total) || reports_have_failures; then
     case " $*" in *" -Dmaven.test.failure.ignore=true"*) ;; *) code=1 ;; esac

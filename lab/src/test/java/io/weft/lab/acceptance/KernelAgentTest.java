@@ -52,7 +52,6 @@ final class KernelAgentTest {
   }
 
   private static void run(Class<?> cases) throws IOException, InterruptedException {
-    var _ = PackedProgram.get(); // here, where nothing is emulated
     EspKernel.run(thisKernelHasEsp(), MINUTES, EspKernel.Clock.COUNTED, cases);
   }
 

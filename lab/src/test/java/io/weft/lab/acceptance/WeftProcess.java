@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs {@code weft} as a process of its own, as a user's shell would. */
 final class WeftProcess {
-  /** The program of this very class path. */
-  static final AgentProgram PROGRAM = PackedProgram.get();
+  /** The build under test. */
+  static final AgentProgram PROGRAM = LauncherBuild.program();
 
   /** The commands for which the launcher loads the agent's AOT cache. */
   static final List<String> AGENT_COMMANDS =

@@ -48,7 +48,7 @@ public final class CacheableJars {
    * Whether a jar needs a cacheable copy. Signatures stay on Oracle's JDK, which accepts ciphers
    * only from signed providers.
    */
-  public static boolean isToBeCopied(Path jar) throws IOException {
+  private static boolean isToBeCopied(Path jar) throws IOException {
     return isJava5(jar)
         || (!System.getProperty("java.vendor").startsWith("Oracle") && isSigned(jar));
   }
@@ -69,7 +69,7 @@ public final class CacheableJars {
    *
    * @throws SecurityException if an entry does not match the jar's signature
    */
-  public static void copy(Path jar, Path copy) throws IOException {
+  static void copy(Path jar, Path copy) throws IOException {
     Path unfinished = copy.resolveSibling(copy.getFileName() + ".new");
     try {
       try (JarFile from = new JarFile(jar.toFile(), true);
