@@ -2,6 +2,7 @@ package io.weft.lab.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.node.cli.CommandProvider;
 import io.weft.node.cli.WeftMain;
 import io.weft.node.cli.common.ResourceType;
 import io.weft.node.http.ApiServer;
@@ -16,14 +17,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 final class CliConventionsTest {
+  private static final CommandLine ALL_COMMANDS =
+      WeftMain.commandLine(WeftMain.commands(ServiceLoader.load(CommandProvider.class)));
+
   @TempDir Path directory = Path.of("unset");
   private final ListedAgent agent = new ListedAgent();
   private ApiServer server;
@@ -68,7 +74,7 @@ final class CliConventionsTest {
     try (Stream<Path> files = Files.walk(docs)) {
       for (Path file : files.filter(f -> f.toString().endsWith(".md")).toList()) {
         String page = docs.relativize(file).toString().replace(".md", "");
-        assertThat(weft(0, "help " + page.replaceAll(".*/", "")))
+        assertThat(help(page.replaceAll(".*/", "")))
             .as(page)
             .containsAnyOf(Files.readString(file), "  weft help " + page + "\n");
       }
@@ -143,7 +149,7 @@ final class CliConventionsTest {
       }
       assertThat(cited)
           .isNotEmpty()
-          .allSatisfy(page -> assertThat(weft(0, "help " + page)).startsWith("# "));
+          .allSatisfy(page -> assertThat(help(page)).startsWith("# "));
       assertThat(weft(0, "help manual")).contains("(guides/docker.md)");
       assertThat(weft(0, "help docs/tutorial.md")).isEqualTo(weft(0, "help tutorial"));
       assertThat(weft(1, "help ../README")).contains("no page");
@@ -249,6 +255,16 @@ final class CliConventionsTest {
             .redirectErrorStream(true);
     builder.environment().put("HOME", directory.toString());
     return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  /** Reuses one command tree, because building it takes longer than printing a page. */
+  private static String help(String topic) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text);
+    assertThat(ALL_COMMANDS.setOut(out).setErr(out).execute("help", topic))
+        .as("help %s: %s", topic, text)
+        .isZero();
+    return text.toString();
   }
 
   private String weft(int exitCode, String line) {
