@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Limited containers exchange traffic with a namespace on host 2, and with the router outside. */
-@Tag("slow")
+@Tag("ci")
 @ExtendWith(SharedHosts.class)
 final class BandwidthTest {
   private static final String LABELS =
@@ -62,6 +62,7 @@ final class BandwidthTest {
   }
 
   @Test
+  @Tag("slow")
   void aContainersFirstPacketOnDockersBridgeIsLimited() {
     Host host = hosts.host(1);
     assumeTrue(host.dockerVersion() >= 28, "an older engine does not wait for the driver");
@@ -82,6 +83,7 @@ final class BandwidthTest {
   }
 
   @Test
+  @Tag("slow")
   void aNamespaceStaysLimitedThroughAnAgentsRestart() throws Exception {
     Host host = hosts.host(3);
     host.sh(
@@ -130,6 +132,7 @@ final class BandwidthTest {
   }
 
   @Test
+  @Tag("slow")
   void labelsOnAContainerThatSharesANamespaceAreReported() {
     Host host = hosts.host(1);
     awaitOutput(host, "docker network inspect -f '{{.Name}}' shaped", "shaped");
@@ -154,6 +157,7 @@ final class BandwidthTest {
   }
 
   @Test
+  @Tag("slow")
   void aNetworksDefaultEndsWithWeftDownAndReturnsWithTheAgent() throws Exception {
     Host host = hosts.host(3);
     host.sh("weft network create capped --subnet 10.186.0.0/16 --egress-bandwidth 4M");
@@ -171,6 +175,7 @@ final class BandwidthTest {
   }
 
   @Test
+  @Tag("slow")
   void aPodmanContainerIsLimited() throws Exception {
     Host host = hosts.host(3);
     String root = PodmanTest.podman5Root();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator's commands, through the launcher. Host 1 is the only voter. */
-@Tag("slow")
+@Tag("ci")
 final class ClusterAdministrationTest {
   @Test
   void anAdminThatDoesNotVoteFinishesAnUpgradeAndRevokesAWorker() throws Exception {

@@ -21,7 +21,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** The loss is injected inside this test's own endpoint, so the shared cluster is unaffected. */
 @Tag("netns")
-@Tag("slow")
+@Tag("ci")
 @ExtendWith(SharedLab.class)
 final class ContainerLossTest {
   private static final String SENT = "weft_container_tcp_sent_segments_total";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Compares the page in Chromium, the command line and Docker's containers. */
-@Tag("slow")
+@Tag("ci")
 @ExtendWith(SharedHosts.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DashboardTest {
@@ -73,14 +73,6 @@ class DashboardTest {
   void stop() throws IOException {
     if (browser != null) {
       browser.close();
-      two.kill("board");
-      two.sh("weft route withdraw board 198.18.171.0/24; weft detach board-db; ip netns del board");
-      one.sh(
-          """
-          docker rm -f board-front board-job
-          weft identity rm board-id; weft service rm board-web; weft service rm board-vip
-          weft dns rm board wiki.example; weft policy rm board-db || true
-          """);
     }
   }
 

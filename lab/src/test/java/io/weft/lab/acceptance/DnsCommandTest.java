@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Manages custom DNS records on a real cluster. */
-@Tag("slow")
+@Tag("ci")
 @Tag("netns")
 @ExtendWith(SharedLab.class)
 final class DnsCommandTest {

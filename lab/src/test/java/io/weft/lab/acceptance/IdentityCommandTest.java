@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Declares identities and connection limits on a real cluster. */
-@Tag("slow")
+@Tag("ci")
 @Tag("netns")
 @ExtendWith(SharedLab.class)
 final class IdentityCommandTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole agents where hosts have IPv6 only, and a host with both families among them. */
 @Tag("netns")
-@Tag("slow")
+@Tag("ci")
 final class Ipv6UnderlayTest {
   private static final String TUNED = "driver: user\nesp: {queues: 3, crypto: jdk, offloads: none}";
   private static final int TRANSFER_BYTES = 2 << 20;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real nftables NATs without forwarded ports. Every site uses the same private addresses. */
 @Tag("netns")
-@Tag("slow")
+@Tag("ci")
 final class NatTraversalTest {
   @Test
   void portPreservingNatsArePunchedAndNeighboursUseTheirLan() throws Exception {
@@ -41,6 +41,7 @@ final class NatTraversalTest {
   }
 
   @Test
+  @Tag("slow")
   void aRandomizingNatNeedsARelayAndBlockedUdpNeedsTls() throws Exception {
     try (var mesh = new MeshLab(4, List.of("2", "3:random,timeout=2s", "4:no-udp"), List.of())) {
       mesh.attachAll();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real agents above the full-mesh limit. */
 @Tag("netns")
-@Tag("slow")
+@Tag("ci")
 final class OnDemandTest {
   private static final int HOSTS = 4;
 

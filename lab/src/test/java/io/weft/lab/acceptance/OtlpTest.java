@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * An agent exports to a real VictoriaMetrics, which demands TLS and a password, and through Squid.
  */
-@Tag("slow")
+@Tag("ci")
 class OtlpTest {
   private static final String URL = "https://127.0.0.1:8428";
   private static final String CREDENTIALS = "d2VmdDpodW50ZXIy"; // weft:hunter2

@@ -22,7 +22,7 @@ import tools.jackson.databind.ObjectMapper;
  * The packages outside the checkout, without systemd: host 1 runs the tarball, host 2 the files of
  * a .deb built without Go, and host 3 the image.
  */
-@Tag("slow")
+@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PackagesTest {
   private static final String WEFT = "/var/lib/opt/bin/weft ";

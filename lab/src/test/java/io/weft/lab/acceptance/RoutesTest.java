@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Advertised subnets and exported blocks. Hosts 1 and 2 share a LAN with the machine "printer". */
+@Tag("ci")
 @ExtendWith(SharedHosts.class)
 @SuppressWarnings("NullAway.Init")
 final class RoutesTest {
@@ -53,7 +54,6 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("slow")
   void anAdvertisedSubnetFailsOverWithTheLinkAndWithTheHost() throws Exception {
     SharedHosts.createNetwork(one, "office", "10.72.0.0/16", "fd72::/64");
     attach(three, "office");
@@ -165,7 +165,6 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("slow")
   void aRouterReachesAContainerByTheBlocksThatBirdAnnounces() throws Exception {
     String bird = new Prerequisite("docker").program("bird");
     SharedHosts.createNetwork(one, "public", "10.74.0.0/16", "fd74::/64");
@@ -217,7 +216,6 @@ final class RoutesTest {
   }
 
   @Test
-  @Tag("slow")
   void unusableSubnetsAreRefusedAndLeaveNoGateway() {
     SharedHosts.createNetwork(one, "strict", "10.75.0.0/16", null);
     for (String subnet :

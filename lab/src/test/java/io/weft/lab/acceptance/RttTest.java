@@ -12,7 +12,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Round trips by the command line, among running agents. */
 @Tag("netns")
-@Tag("slow")
+@Tag("ci")
 @ExtendWith(SharedLab.class)
 final class RttTest {
   private static final int HOSTS = SharedLab.HOSTS;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * (INV-SEC-3), nor is a nonce used twice (INV-SEC-2). {@code -Dweft.rotations=1000} does it longer.
  */
 @Tag("netns")
-@Tag("slow")
+@Tag("ci")
 final class TunnelRotationTest {
   private static final int ROTATIONS = Integer.getInteger("weft.rotations", 25);
   private static final int ADMIN_PORT = 7941;
