@@ -37,7 +37,6 @@ unless_passed() { # STAGE COMMAND...
   inputs=$(digest_inputs "$1")
   if [ "$(cat "$record" 2>/dev/null)" = "$inputs" ]; then
     echo "$1 is skipped: the same inputs passed on this machine at $(date -r "$record" '+%F %T'); remove $record to run it"
-    touch "$logs/$1.skipped"
     return
   fi
   ("${@:2}")
