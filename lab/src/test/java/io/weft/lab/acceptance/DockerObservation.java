@@ -6,7 +6,6 @@ import static java.util.stream.Collectors.joining;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.linux.netns.NetworkNamespace;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -100,11 +99,7 @@ final class DockerObservation {
   }
 
   private static JsonNode inspectAll(Host host) {
-    try {
-      return new ObjectMapper().readTree(host.sh(LIST));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new ObjectMapper().readTree(host.sh(LIST));
   }
 
   /** The networks that the slot's service may be on. */
