@@ -162,6 +162,8 @@ test_command() { # [OPTION...] MAVEN_ARGUMENT...
     [ -n "$selection" ] || { echo "weft: the last run skipped no test" && return 0; }
     set -- "-Dtest=$selection" "-DexcludedGroups=$excluded" "$@"
   fi
+  # Only the quick suite shortens randomized tests; see Tries.java.
+  [ -n "$excluded" ] || export PROPERTY_SCALE="${PROPERTY_SCALE-1}"
   # The quick tests start few agents, so every module can use both JVMs.
   [ -z "$excluded" ] || set -- -DforkCount=2 "$@"
   case " $*" in

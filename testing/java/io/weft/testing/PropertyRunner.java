@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ import org.opentest4j.TestAbortedException;
 final class PropertyRunner implements ArgumentsProvider, InvocationInterceptor {
   private static final int MAX_DISCARDS_PER_TRY = 5;
 
+  /** The boundary values of {@link Sampler}, and one random try. */
+  private static final int MIN_TRIES = Sampler.FIXED_TRIES + 1;
+
   @Override
   public Stream<Arguments> provideArguments(
       ParameterDeclarations parameters, ExtensionContext context) {
@@ -42,14 +46,16 @@ final class PropertyRunner implements ArgumentsProvider, InvocationInterceptor {
     check(
         (Inputs) Objects.requireNonNull(call.getArguments().getFirst()),
         Objects.requireNonNull(method.getAnnotation(PropertyTest.class)).tries(),
-        scale(System.getenv()),
+        Tries.scale(System.getenv()),
         inputs ->
             ReflectionSupport.invokeMethod(method, context.getRequiredTestInstance(), inputs));
   }
 
-  static void check(Inputs inputs, int tries, int scale, Consumer<Inputs> property) {
-    String replay = "Replay with PROPERTY_SEED=" + inputs.seed() + " PROPERTY_SCALE=" + scale;
-    long required = (long) tries * scale;
+  static void check(Inputs inputs, int tries, OptionalInt scale, Consumer<Inputs> property) {
+    String replay =
+        "Replay with PROPERTY_SEED=" + inputs.seed() + " PROPERTY_SCALE=" + scale.orElse(1);
+    long required =
+        (long) Math.max(Tries.of(tries, scale), Math.min(tries, MIN_TRIES)) * scale.orElse(1);
     long discarded = 0;
     for (long attempt = 1; attempt <= required + discarded; attempt++) {
       inputs.startTry(attempt);
@@ -58,7 +64,7 @@ final class PropertyRunner implements ArgumentsProvider, InvocationInterceptor {
       } catch (Prerequisite.MissingException e) {
         throw e;
       } catch (TestAbortedException e) {
-        if (++discarded > required * MAX_DISCARDS_PER_TRY) {
+        if (++discarded > Math.max(required, tries) * MAX_DISCARDS_PER_TRY) {
           throw new AssertionError(
               "Assumptions discarded %d of %d tries; narrow the generator. %s"
                   .formatted(discarded, attempt, replay),
@@ -82,14 +88,5 @@ final class PropertyRunner implements ArgumentsProvider, InvocationInterceptor {
       throw new IllegalArgumentException(
           "PROPERTY_SEED is '" + text + "'; use integers or 'random', separated by commas", e);
     }
-  }
-
-  static int scale(Map<String, String> environment) {
-    String text = environment.getOrDefault("PROPERTY_SCALE", "1");
-    if (!text.matches("[1-9][0-9]{0,5}")) {
-      throw new IllegalArgumentException(
-          "PROPERTY_SCALE is '" + text + "'; use an integer from 1 to 999999");
-    }
-    return Integer.parseInt(text);
   }
 }

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
  *
  * <ul>
  *   <li>{@code PROPERTY_SEED}: comma-separated seeds, each an integer or {@code random}. Default 1.
- *   <li>{@code PROPERTY_SCALE}: multiplies the number of tries. Default 1.
+ *   <li>{@code PROPERTY_SCALE}: multiplies the number of tries. Without it, a test makes a tenth of
+ *       them; see {@link Tries}.
  * </ul>
  */
 @Target(ElementType.METHOD)
@@ -38,6 +39,6 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 @ArgumentsSource(PropertyRunner.class)
 @ExtendWith(PropertyRunner.class)
 public @interface PropertyTest {
-  /** How many tries must pass for each seed. */
+  /** The full number of tries for each seed. */
   int tries() default 1_000;
 }

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * boundary values, powers of two, small values and uniform ones.
  */
 public final class Sampler {
-  private static final int FIXED_TRIES = 3;
+  static final int FIXED_TRIES = 3;
 
   private final SplittableRandom random;
   private final long attempt;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -77,18 +78,27 @@ class PropertyRunnerTest {
         .hasSize(3)
         .startsWith(-5L)
         .doesNotHaveDuplicates();
-    assertThat(PropertyRunner.scale(Map.of("PROPERTY_SCALE", "20"))).isEqualTo(20);
+    assertThat(Tries.scale(Map.of("PROPERTY_SCALE", "20"))).hasValue(20);
     assertThatThrownBy(() -> PropertyRunner.seeds(Map.of("PROPERTY_SEED", "x")))
         .hasMessageContaining("PROPERTY_SEED is 'x'");
-    assertThatThrownBy(() -> PropertyRunner.scale(Map.of("PROPERTY_SCALE", "0")))
+    assertThatThrownBy(() -> Tries.scale(Map.of("PROPERTY_SCALE", "0")))
         .hasMessageContaining("PROPERTY_SCALE is '0'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000,100", "41,5", "5,4", "2,2"})
+  void theQuickSuiteMakesTheFirstTriesOfAFullRun(int full, int quick) {
+    assertThat(sample(full, Map.of("PROPERTY_SCALE", "1")))
+        .hasSize(full)
+        .startsWith(sample(full, Map.of()).toArray(Long[]::new));
+    assertThat(sample(full, Map.of())).hasSize(quick);
   }
 
   @Nested
   class UnderJUnit {
     private final List<Long> seeds = new ArrayList<>();
 
-    @PropertyTest(tries = 20)
+    @PropertyTest(tries = 50)
     void everyTryGetsANewInput(Inputs inputs) {
       long seed = inputs.get("seed", Gen.seeds());
       assertThat(seeds).doesNotContain(seed);
@@ -97,7 +107,7 @@ class PropertyRunnerTest {
 
     @AfterEach
     void everyTryRan() {
-      assertThat(seeds).hasSize(20 * PropertyRunner.scale(System.getenv()));
+      assertThat(seeds).hasSize(Tries.of(50) * Tries.scale(System.getenv()).orElse(1));
     }
   }
 
@@ -107,7 +117,17 @@ class PropertyRunnerTest {
     return values;
   }
 
+  private static List<Long> sample(int tries, Map<String, String> environment) {
+    List<Long> values = new ArrayList<>();
+    PropertyRunner.check(
+        new Inputs(1, "test"),
+        tries,
+        Tries.scale(environment),
+        inputs -> values.add(inputs.get("value", Gen.seeds())));
+    return values;
+  }
+
   private static void check(long seed, Consumer<Inputs> property) {
-    PropertyRunner.check(new Inputs(seed, "test"), 500, 2, property);
+    PropertyRunner.check(new Inputs(seed, "test"), 500, OptionalInt.of(2), property);
   }
 }

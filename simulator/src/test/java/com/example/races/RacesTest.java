@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weft.simulator.junit.Fault;
 import io.weft.simulator.junit.Simulation;
+import io.weft.testing.Tries;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +126,7 @@ class RacesTest {
 
   @Test
   void oneCriticalSectionDoesNotRace() {
-    sell(8, () -> new Seat()::takeIfFree);
+    sell(Tries.of(8), () -> new Seat()::takeIfFree);
   }
 
   private static void locked(Lock lock, Runnable code) {
@@ -175,7 +176,7 @@ class RacesTest {
   @Test
   void checksAndFaultsNeverCatchAThreadInsideACriticalSection() {
     Simulation.members(3)
-        .seeds(4)
+        .seeds(Tries.of(4))
         .reports(reports)
         .run(
             cluster -> {
@@ -215,7 +216,7 @@ class RacesTest {
   @Test
   void theScriptsTimersNeverCatchAThreadInsideACriticalSection() {
     Simulation.members(1)
-        .seeds(4)
+        .seeds(Tries.of(4))
         .reports(reports)
         .run(
             cluster -> {
@@ -236,7 +237,7 @@ class RacesTest {
   @Test
   void aSingleThreadThatHostsShareRunsOneTaskAtATime() {
     Simulation.members(3)
-        .seeds(4)
+        .seeds(Tries.of(4))
         .reports(reports)
         .run(
             cluster -> {

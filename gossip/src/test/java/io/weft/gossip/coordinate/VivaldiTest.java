@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.weft.testing.Gen;
 import io.weft.testing.Inputs;
 import io.weft.testing.PropertyTest;
+import io.weft.testing.Tries;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,7 +90,7 @@ class VivaldiTest {
   @ParameterizedTest
   @ValueSource(doubles = {0.5, 20, 200})
   void estimatesComeNearTheTruthOnAPlaneOfAnySize(double sideMillis) {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Tries.of(20); seed++) {
       Plane plane = new Plane(seed, 40, sideMillis);
       for (int i = 0; i < 300; i++) {
         plane.round(-1);
@@ -100,7 +101,7 @@ class VivaldiTest {
 
   @Test
   void twoSitesFarFromEachOtherFindTheirPlaces() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Tries.of(20); seed++) {
       Plane plane = new Plane(seed, 40, 0.5);
       for (int i = 0; i < 20; i++) {
         plane.at[i][0] += 80;
@@ -114,7 +115,7 @@ class VivaldiTest {
 
   @Test
   void oneThatLiesOfItsPlaceAndDelaysItsAnswersDoesNotSpoilTheOthersEstimates() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Tries.of(20); seed++) {
       Plane plane = new Plane(seed, 40, 50);
       for (int i = 0; i < 300; i++) {
         plane.round(7);

@@ -9,10 +9,13 @@ import io.weft.gossip.wire.Envelope;
 import io.weft.gossip.wire.GossipCodec;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Tries;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mass failure spreads in batches of accusations. */
@@ -52,9 +55,13 @@ class AccusationBatchTest {
         new Envelope(null, new Body.News(), List.of(), List.of(), List.of(), batch));
   }
 
+  static LongStream seeds() {
+    return Tries.seeds(2);
+  }
+
   /** A member that misses one confirmation takes more than 13 s. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2})
+  @MethodSource("seeds")
   void noMemberWaitsForTheLongTimeout(long seed) {
     assertAllKnowOfACrashWithin(converged(seed, MEMBERS), 10);
   }

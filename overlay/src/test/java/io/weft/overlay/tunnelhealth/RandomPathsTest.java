@@ -2,12 +2,13 @@ package io.weft.overlay.tunnelhealth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Tries;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happened to a path before: once it is left alone, it is held to be what it is. */
 class RandomPathsTest {
-  private static final int SEEDS = 300;
+  private static final int SEEDS = Tries.of(300);
   private static final int DISTURBANCES = 12;
 
   /** The most that a path in trouble may cost: a pair of probes each 300 ms, or a search. */

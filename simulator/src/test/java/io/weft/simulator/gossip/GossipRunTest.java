@@ -9,14 +9,17 @@ import io.weft.simulator.history.MembersRead;
 import io.weft.simulator.history.Operation;
 import io.weft.simulator.history.OperationType;
 import io.weft.simulator.network.NetworkProfile;
+import io.weft.testing.Tries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -29,8 +32,12 @@ class GossipRunTest {
   private static final long HEAL_AT = 240 * SECOND;
   private static final long END = 390 * SECOND;
 
+  static LongStream seeds() {
+    return Tries.seeds(8);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void two_hosts_lose_each_other_and_find_each_other_again(long seed) {
     GossipResult result =
         GossipRun.of(cut(seed, 2, NetworkProfile.site(), List.of("h1"), List.of("h2")));
@@ -41,7 +48,7 @@ class GossipRunTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void five_hosts_split_two_to_three_and_reconverge_under_loss(long seed) {
     GossipResult result =
         GossipRun.of(
@@ -61,8 +68,12 @@ class GossipRunTest {
     }
   }
 
+  static LongStream crashSeeds() {
+    return Tries.seeds(4).map(seed -> 10 + seed);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13, 14})
+  @MethodSource("crashSeeds")
   void a_crashed_host_is_known_to_be_gone_and_comes_back_with_a_new_generation(long seed) {
     GossipResult result =
         GossipRun.of(
@@ -144,7 +155,7 @@ class GossipRunTest {
 
   private static List<String> hashes() {
     List<String> hashes = new ArrayList<>();
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed = 1; seed <= 1 + Tries.of(3); seed++) {
       NetworkProfile lossy = NetworkProfile.site().withLoss(0.05);
       hashes.add(
           GossipRun.of(cut(seed, 5, lossy, List.of("h1", "h5"), List.of("h2", "h3", "h4")))

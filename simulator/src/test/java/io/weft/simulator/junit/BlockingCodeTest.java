@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.weft.gossip.QueryFilter;
 import io.weft.gossip.embed.Membership;
 import io.weft.simulator.fleet.RunResult;
+import io.weft.testing.Tries;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -100,7 +101,7 @@ class BlockingCodeTest {
   @Test
   void handlersAndListenersWaitForOtherMembers() {
     run(
-        3,
+        Tries.of(3),
         cluster -> {
           List<Integer> received = new ArrayList<>();
           var nodes =
@@ -137,7 +138,7 @@ class BlockingCodeTest {
   @Test
   void leavingOnAThreadWaitsForABlockedHandler() {
     run(
-        3,
+        Tries.of(3),
         cluster -> {
           List<String> log = new ArrayList<>();
           var nodes =
@@ -371,7 +372,7 @@ class BlockingCodeTest {
   @Test
   void monitorsAndInterruptsWakeThreads() {
     run(
-        10,
+        Tries.of(10),
         cluster -> {
           List<String> log = new ArrayList<>();
           Code waiter =

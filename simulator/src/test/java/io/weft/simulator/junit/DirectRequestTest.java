@@ -10,6 +10,7 @@ import io.weft.gossip.RequestException;
 import io.weft.gossip.RequestException.Reason;
 import io.weft.gossip.embed.Membership;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Tries;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +58,7 @@ class DirectRequestTest {
 
   private void run(int seeds, Duration settle, Simulation.Script<MemberCluster> script) {
     Simulation.members(3)
-        .seeds(seeds)
+        .seeds(Tries.of(seeds))
         .reports(reports)
         .run(
             cluster -> {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.weft.testing.Tries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -202,7 +203,7 @@ class HostDiskTest {
   @Test
   void anyCrashLeavesAConsistentTree() {
     Simulation.members(1)
-        .seeds(30)
+        .seeds(Tries.of(30))
         .run(
             cluster -> {
               Path disk = cluster.deploy(Host::disk).on(1);
@@ -256,7 +257,7 @@ class HostDiskTest {
   @Test
   void syncedFilesMatchARealFileSystem(@TempDir Path temporary) {
     Simulation.members(1)
-        .seeds(20)
+        .seeds(Tries.of(20))
         .run(
             cluster -> {
               Path real = Files.createTempDirectory(temporary, "run");

@@ -15,6 +15,7 @@ import io.weft.gossip.embed.Builder;
 import io.weft.gossip.embed.Membership;
 import io.weft.security.secret.ClusterSecret;
 import io.weft.simulator.junit.MembershipContractTest.Network;
+import io.weft.testing.Tries;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -103,7 +104,7 @@ class JoiningTest {
 
   private static void on(Network network, Contract contract) throws Exception {
     if (network == Network.SIMULATOR) {
-      Simulation.members(2).seeds(5).run(cluster -> contract.check(new Simulated(cluster)));
+      Simulation.members(2).seeds(Tries.of(5)).run(cluster -> contract.check(new Simulated(cluster)));
       return;
     }
     Sockets sockets = new Sockets();
@@ -163,7 +164,7 @@ class JoiningTest {
   void aQueryAtTheStartFindsEveryMemberWithTheLabel() {
     var databases = new QueryFilter(new TreeSet<>(), new TreeMap<>(Map.of("role", "db")));
     Simulation.members(3)
-        .seeds(8)
+        .seeds(Tries.of(8))
         .run(
             cluster -> {
               cluster.deploy(host -> host.membership().label("role", "db").start(), 1, 2);
@@ -222,7 +223,7 @@ class JoiningTest {
   @ValueSource(ints = {3, 20})
   void queryBeforeTheJoinReachesTheWholeCluster(int size) {
     Simulation.members(size)
-        .seeds(2)
+        .seeds(Tries.of(2))
         .run(
             cluster -> {
               var running =
@@ -240,7 +241,7 @@ class JoiningTest {
   @Test
   void membersThatStartTogetherReceiveEachOthersFirstEvents() {
     Simulation.members(7)
-        .seeds(5)
+        .seeds(Tries.of(5))
         .run(
             cluster -> {
               var seen =
@@ -277,7 +278,7 @@ class JoiningTest {
   @Test
   void isolatedMemberWaitsForAPeerBeforeItLeaves() {
     Simulation.members(2)
-        .seeds(3)
+        .seeds(Tries.of(3))
         .run(
             cluster -> {
               Hosts hosts = new Simulated(cluster);

@@ -12,6 +12,7 @@ import io.weft.gossip.RequestException;
 import io.weft.gossip.RequestException.Reason;
 import io.weft.gossip.embed.Membership;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Tries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ class LeaveTest {
 
   private void run(Simulation.Script<MemberCluster> script) {
     Simulation.members(3)
-        .seeds(3)
+        .seeds(Tries.of(3))
         .reports(reports)
         .run(
             cluster -> {

@@ -3,13 +3,14 @@ package io.weft.simulator.junit;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Tries;
 import org.junit.jupiter.api.Test;
 
 class LostLeaderTest {
   @Test
   void aNonVoterWritesThroughTheNewLeaderBeforeItsLinkToTheOldOneTimesOut() {
     Simulation.controlPlane(4)
-        .seeds(2)
+        .seeds(Tries.of(2))
         .run(
             cluster -> {
               int client =

@@ -13,6 +13,7 @@ import io.weft.gossip.QueryResult;
 import io.weft.gossip.UserEvent;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.embed.Membership;
+import io.weft.testing.Tries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,7 @@ class MemberClusterTest {
   @Test
   void aQueryLosesNoAnswerWhenTheLinksToSeedsClose() {
     Simulation.members(3)
-        .seeds(20)
+        .seeds(Tries.of(20))
         .run(
             cluster -> {
               var nodes = cluster.deploy(host -> host.membership().start());
@@ -81,7 +82,7 @@ class MemberClusterTest {
   @Test
   void aRestartDropsTheOldRecordsAtOnce() {
     THREE
-        .seeds(5)
+        .seeds(Tries.of(5))
         .run(
             cluster -> {
               Deployment<Membership> members = formed(cluster);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.core.GossipEvent;
 import io.weft.gossip.embed.Membership;
+import io.weft.testing.Tries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +103,7 @@ class MemberExpiryTest {
   @ValueSource(booleans = {false, true})
   void sidesThatExpiredEachOtherMergeWithoutASeed(boolean replaceOneSide) { // INV-MEM-5
     Simulation.members(10)
-        .seeds(3)
+        .seeds(Tries.of(3))
         .run(
             cluster -> {
               var pods = cluster.deploy(pod(EXPIRY), 1, 6, 7, 8, 9);

@@ -20,6 +20,7 @@ import io.weft.gossip.embed.Builder;
 import io.weft.gossip.embed.Membership;
 import io.weft.security.identity.NodeId;
 import io.weft.security.secret.ClusterSecret;
+import io.weft.testing.Tries;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ class MembershipContractTest {
       }
       case SIMULATOR ->
           Simulation.members(2)
-              .seeds(5)
+              .seeds(Tries.of(5))
               .run(
                   cluster -> {
                     Deployment<Membership> members =

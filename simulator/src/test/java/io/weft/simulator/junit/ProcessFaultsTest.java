@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.weft.gossip.Member;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.embed.Membership;
+import io.weft.testing.Tries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ class ProcessFaultsTest {
   @Test
   void aPausedProcessDoesNothingAndThenCatchesUp() {
     Simulation.members(2)
-        .seeds(5)
+        .seeds(Tries.of(5))
         .run(
             cluster -> {
               Ticker ticker = afterThreeTicks(cluster).on(1);
@@ -117,7 +118,7 @@ class ProcessFaultsTest {
   @Test
   void heldMessagesArriveInOrderOnRelease() {
     Simulation.members(2)
-        .seeds(5)
+        .seeds(Tries.of(5))
         .run(
             cluster -> {
               Deployment<Ticker> tickers = afterThreeTicks(cluster);
@@ -210,7 +211,7 @@ class ProcessFaultsTest {
   @Test
   void membersRecoverFromAllFaultsTogether() {
     Simulation.members(3)
-        .seeds(10)
+        .seeds(Tries.of(10))
         .run(
             cluster -> {
               afterThreeTicks(cluster);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.embed.Membership;
 import io.weft.simulator.fleet.RunResult;
+import io.weft.testing.Tries;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * come from release 0.5.0, where the first six kinds were the default.
  */
 class ReleasedSeedsTest {
+  private static final int SEEDS = 8;
   private static final Fault[] RECORDED_KINDS = {
     Fault.PARTITION,
     Fault.ONE_WAY,
@@ -32,9 +34,9 @@ class ReleasedSeedsTest {
   };
 
   private static List<List<String>> schedules(
-      int hosts, Fault[] kinds, MemberCluster.Application<?> application) {
+      int hosts, int seeds, Fault[] kinds, MemberCluster.Application<?> application) {
     return Simulation.members(hosts)
-        .seeds(8)
+        .seeds(seeds)
         .run(
             cluster -> {
               cluster.deploy(application);
@@ -69,8 +71,10 @@ class ReleasedSeedsTest {
   })
   void aSeedKeepsItsFaultScheduleWhateverTheTraffic(boolean allKinds, int hosts, int hash) {
     Fault[] kinds = allKinds ? RECORDED_KINDS : Arrays.copyOf(RECORDED_KINDS, 6);
-    List<List<String>> idle = schedules(hosts, kinds, host -> host);
+    List<List<String>> idle = schedules(hosts, SEEDS, kinds, host -> host);
     assertThat(idle.hashCode()).as("the hash of %s", idle).isEqualTo(hash);
-    assertThat(schedules(hosts, kinds, ReleasedSeedsTest::gossip)).isEqualTo(idle);
+    int seeds = Tries.of(SEEDS);
+    assertThat(schedules(hosts, seeds, kinds, ReleasedSeedsTest::gossip))
+        .isEqualTo(idle.subList(0, seeds));
   }
 }

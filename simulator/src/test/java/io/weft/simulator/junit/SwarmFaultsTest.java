@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.weft.gossip.MemberState;
 import io.weft.gossip.embed.Membership;
 import io.weft.simulator.fleet.RunResult;
+import io.weft.testing.Tries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,7 +131,7 @@ class SwarmFaultsTest {
   void onlyTheGivenKindsOccurAndHealDropsTheRest() {
     List<RunResult> runs =
         Simulation.members(3)
-            .seeds(5)
+            .seeds(Tries.of(5))
             .run(
                 cluster -> {
                   cluster.deploy(host -> chatter(host, () -> {}));

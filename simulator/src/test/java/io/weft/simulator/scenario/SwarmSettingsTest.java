@@ -7,6 +7,7 @@ import io.weft.overlay.config.ConfigResult;
 import io.weft.overlay.config.SettingRange;
 import io.weft.simulator.fleet.RunObserver;
 import io.weft.simulator.fleet.run.FleetRun;
+import io.weft.testing.Tries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ class SwarmSettingsTest {
   void generatedSettingsAreValidAndReachBothLimits() {
     List<SortedMap<String, String>> configs =
         LongStream.range(0, 1_500).mapToObj(SwarmSettings::of).toList();
-    for (var config : configs) {
+    for (var config : configs.subList(0, Tries.of(configs.size()))) {
       assertThat(ConfigLoader.load("", null, Map.of(), config))
           .isInstanceOf(ConfigResult.Valid.class);
     }

@@ -2,6 +2,7 @@ package io.weft.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weft.testing.Tries;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class SwarmTest {
   @Test
   void aHostThatStaysInTheClusterKeepsItsAddress() {
-    assertThat(LongStream.rangeClosed(1, 2_000).mapToObj(Scenarios::random))
+    assertThat(Tries.seeds(2_000).mapToObj(Scenarios::random))
         .filteredOn(s -> s.faults().stream().anyMatch(f -> f.kind() == FaultKind.ADDRESS))
         .isNotEmpty()
         .allMatch(s -> s.hosts().stream().anyMatch(host -> staysPut(s, host.number())));

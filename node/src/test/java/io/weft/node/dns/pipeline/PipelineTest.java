@@ -25,6 +25,7 @@ import io.weft.overlay.registry.DnsRecordSet;
 import io.weft.overlay.registry.Network;
 import io.weft.overlay.registry.Policy;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Tries;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Properties of the pipeline under timeouts, truncation and errors. */
 final class PipelineTest {
-  private static final int SEEDS = 1_000;
+  private static final int SEEDS = Tries.of(1_000);
   private static final int A = 1;
   private static final int AAAA = 28;
   private static final InetAddress DB = InetAddress.ofLiteral("10.1.0.1");

@@ -8,6 +8,7 @@ import io.weft.overlay.format.ManifestException;
 import io.weft.overlay.format.ManifestWriter;
 import io.weft.overlay.manifest.Inventory;
 import io.weft.overlay.registry.ResourceId;
+import io.weft.testing.Tries;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,21 +23,30 @@ import org.junit.jupiter.api.Test;
  * the edited file, or the output names each key that differs.
  */
 final class ManifestPropertyTest {
-  /** The least number of manifests; more follow until every key has been edited. */
-  private static final int SEEDS = Integer.getInteger("weft.manifestSeeds", 8);
+  /** The manifests whose every key is edited. More follow for the keys that none of them has. */
+  private static final int SEEDS = Integer.getInteger("weft.manifestSeeds", Tries.of(43));
 
-  private final Set<String> edited = new HashSet<>();
+  /** A manifest before any edit, with the cluster that it builds. */
+  private record Original(String text, ManifestRig cluster, String export) {
+    static Original of(String text) {
+      ManifestRig cluster = build(text).orElseThrow();
+      return new Original(text, cluster, cluster.export());
+    }
+  }
 
   @Test
   void everyEditTakesEffectOrIsRefused() throws Exception {
     List<String> keys = new ManifestGenerator(0).keys();
+    Set<String> edited = new HashSet<>();
     for (long seed = 0; seed < SEEDS || (seed < 200 && !edited.containsAll(keys)); seed++) {
       ManifestGenerator generator = new ManifestGenerator(seed);
       Item manifest = generator.manifest(text -> build(text).isPresent());
-      String original = manifest.toString();
-      checkExport(original);
+      Original original = Original.of(manifest.toString());
       for (Item item : manifest.all().skip(1).toList()) {
         for (String key : List.copyOf(item.values().keySet())) {
+          if (!edited.add(item.definition() + "." + key) && seed >= SEEDS) {
+            continue;
+          }
           Object value = item.values().remove(key);
           checkEdit(generator, original, manifest, item, key);
           item.values().put(key, generator.value(item, key));
@@ -46,7 +56,10 @@ final class ManifestPropertyTest {
           item.values().put(key, value);
         }
       }
-      checkDeletedResources(original, manifest);
+      if (seed < SEEDS) {
+        checkExport(original.text());
+        checkDeletedResources(original, manifest);
+      }
     }
     assertThat(edited).containsAll(keys);
   }
@@ -61,20 +74,20 @@ final class ManifestPropertyTest {
     assertThat(build(exported).orElseThrow().export()).as(text).isEqualTo(exported);
   }
 
-  private void checkEdit(
-      ManifestGenerator generator, String original, Item manifest, Item item, String key)
+  private static void checkEdit(
+      ManifestGenerator generator, Original original, Item manifest, Item item, String key)
       throws Exception {
     String text = manifest.toString();
-    String story = "%s.%s, from%n%s%nto%n%s%n".formatted(item.definition(), key, original, text);
-    edited.add(item.definition() + "." + key);
+    String story =
+        "%s.%s, from%n%s%nto%n%s%n".formatted(item.definition(), key, original.text(), text);
     ManifestRig fresh = build(text).orElse(null);
     if (fresh == null) {
       return; // refused with an error
     }
-    ManifestRig cluster = build(original).orElseThrow();
+    ManifestRig cluster = original.cluster().copy();
     // These two only restate what the registry may hold anyway.
     if (!key.equals("egressOnly") && !key.equals("ip")) {
-      assertThat(fresh.export()).as("ignored: " + story).isNotEqualTo(cluster.export());
+      assertThat(fresh.export()).as("ignored: " + story).isNotEqualTo(original.export());
     }
     try {
       cluster.apply(text);
@@ -87,13 +100,13 @@ final class ManifestPropertyTest {
     assertThat(differingKeys(cluster, fresh, manifest)).as(story).isEmpty();
   }
 
-  private static void checkDeletedResources(String original, Item manifest) throws Exception {
+  private static void checkDeletedResources(Original original, Item manifest) throws Exception {
     for (String section : List.copyOf(manifest.values().keySet())) {
       List<Item> all = ManifestGenerator.items(manifest.values().get(section));
       manifest.values().put(section, all.stream().skip(1).toList());
       ManifestRig fresh = build(manifest.toString()).orElse(null);
       if (fresh != null) {
-        ManifestRig cluster = build(original).orElseThrow();
+        ManifestRig cluster = original.cluster().copy();
         Set<ResourceId> deleted = new TreeSet<>(cluster.registry.owners().keySet());
         deleted.removeAll(fresh.registry.owners().keySet());
         cluster.prune = false;
@@ -101,7 +114,7 @@ final class ManifestPropertyTest {
         deleted.forEach(id -> assertThat(output).contains(id.toString(), "--prune removes"));
         cluster.prune = true;
         cluster.apply(manifest.toString());
-        assertThat(differingKeys(cluster, fresh, manifest)).as(original).isEmpty();
+        assertThat(differingKeys(cluster, fresh, manifest)).as(original.text()).isEmpty();
       }
       manifest.values().put(section, all);
     }
@@ -111,7 +124,7 @@ final class ManifestPropertyTest {
   private static Set<String> differingKeys(ManifestRig one, ManifestRig other, Item manifest) {
     var ours = Inventory.of(one.registry, Map.of()).resources();
     var theirs = Inventory.of(other.registry, Map.of()).resources();
-    assertThat(ours.keySet()).as(manifest.toString()).isEqualTo(theirs.keySet());
+    assertThat(ours.keySet()).as(manifest::toString).isEqualTo(theirs.keySet());
     Set<String> keys = new TreeSet<>();
     for (ResourceId id : ours.keySet()) {
       List<String> a = ManifestWriter.item(ours.get(id)).lines().toList();

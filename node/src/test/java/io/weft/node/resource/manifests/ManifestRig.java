@@ -40,6 +40,13 @@ class ManifestRig {
             "test", blob, new NodeId("ab".repeat(32)), "h1", blob, 60_000, FeatureLevel.SUPPORTED));
   }
 
+  ManifestRig copy() throws Exception {
+    ManifestRig copy = new ManifestRig();
+    copy.index = index;
+    copy.registry = RegistryState.restore(registry.snapshot());
+    return copy;
+  }
+
   String warnings(String owner, String text) {
     Manifest manifest = ManifestResource.read(List.of(new ManifestFile("f", text)));
     Inventory cluster = Inventory.of(registry, Map.of());

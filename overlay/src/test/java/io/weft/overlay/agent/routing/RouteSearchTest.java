@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.MemberState;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Tries;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -60,7 +61,7 @@ class RouteSearchTest {
   @Test
   void agreesWithExhaustiveSearchAndNeverLoops() {
     Random random = new Random(1);
-    for (int graph = 0; graph < 300; graph++) {
+    for (int graph = 0; graph < Tries.of(300); graph++) {
       for (double[] row : costs) {
         for (int to = 0; to < row.length; to++) {
           row[to] = random.nextInt(4) == 0 ? 1 + random.nextInt(100) : 0;

@@ -7,14 +7,17 @@ import io.weft.overlay.consensus.ConsensusEngine;
 import io.weft.overlay.consensus.EngineStatus;
 import io.weft.overlay.consensus.NoQuorumException;
 import io.weft.security.identity.NodeId;
+import io.weft.testing.Tries;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters in one JVM, in virtual time; the disk is real. INV-RAFT-1 throughout. */
@@ -317,8 +320,12 @@ class EngineInVirtualTimeTest {
     return world.world.trace();
   }
 
+  static LongStream seeds() {
+    return Tries.seeds(12);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  @MethodSource("seeds")
   void cutsCrashesAndLossNeverLoseWhatWasAcknowledged(long seed) {
     VirtualCluster chaos = new VirtualCluster(seed);
     chaos.grown(3 + (int) (seed % 2) * 2);
