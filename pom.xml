@@ -77,11 +77,11 @@
     <caffeine.version>3.3.1</caffeine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
-    <errorprone.version>2.49.0</errorprone.version> <!-- the checks that 2.54 adds flag older files -->
+    <errorprone.version>2.54.0</errorprone.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
     <fabric8.version>8.0.0</fabric8.version>
     <failsafe.version>3.3.2</failsafe.version>
-    <google-java-format.version>1.36.1</google-java-format.version> <!-- Spotless fails with 1.37, and 2.0 rewrites a fifth of the files -->
+    <google-java-format.version>2.0.0</google-java-format.version>
     <guava.version>33.8.0-jre</guava.version>
     <jackson.version>3.3.1</jackson.version>
     <jacoco.version>0.8.16</jacoco.version>
@@ -99,7 +99,6 @@
     <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <protoc.version>4.36.2</protoc.version> <!-- 4.37 generates code that fails -Xlint:fallthrough -->
     <slf4j.version>2.0.20</slf4j.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -314,7 +313,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>5.1.14</version>
           <configuration>
-            <protoc>${protoc.version}</protoc>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
           <executions>
             <execution>
@@ -584,6 +583,10 @@
                     <fileset>
                       <directory>${project.build.testOutputDirectory}</directory>
                     </fileset>
+                    <!-- With an earlier build's list of classes, the compiler would delete those of protoc's output. -->
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                    </fileset>
                   </filesets>
                 </configuration>
               </execution>
@@ -614,9 +617,25 @@
               </annotationProcessorPaths>
             </configuration>
             <executions>
+              <!-- protoc's output fails javac's fallthrough and serial checks, which cannot exempt a directory. -->
+              <execution>
+                <id>compile-protobuf</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${project.build.directory}/generated-sources/protobuf</compileSourceRoots>
+                  <compilerArgs combine.self="override"/>
+                  <annotationProcessorPaths combine.self="override"/>
+                </configuration>
+              </execution>
               <execution>
                 <id>default-compile</id>
                 <configuration>
+                  <excludes>
+                    <exclude>io/weft/**/proto/*.java</exclude>
+                  </excludes>
                   <compilerArgs combine.children="append">
                     <arg>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>

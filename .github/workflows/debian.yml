@@ -18,13 +18,13 @@ jobs:
       options: --privileged --init --cgroupns host
       volumes: [/tmp, "/lib/modules:/lib/modules:ro"]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: ./.github/actions/tools
       - run: bash -ec "$COMMAND"
         env:
           COMMAND: ${{ inputs.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: ${{ inputs.artifact }}

@@ -41,9 +41,9 @@ jobs:
     defaults:
       run: {working-directory: packages-amd64}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {pattern: packages-*}
       - name: Merge the architectures
         run: |

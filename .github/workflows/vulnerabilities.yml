@@ -18,7 +18,7 @@ jobs:
     needs: sboms
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: {name: sboms}
       # Each build takes Debian's current packages, whose open advisories have no fix to apply.
       - run: |
@@ -26,7 +26,7 @@ jobs:
           for sbom in *.cdx.json; do
             jq 'del(.dependencies) | .components |= map(select(.purl | test("^pkg:(maven|golang)/")))' "$sbom" >"libraries/$sbom"
           done
-      - uses: google/osv-scanner-action/osv-scanner-action@v2.3.8
+      - uses: google/osv-scanner-action/osv-scanner-action@v2.8.1
         with:
           scan-args: |-
             --recursive

@@ -29,7 +29,7 @@
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups-raft</artifactId>
       <!-- A test expects this release's stale read. -->
-      <version>1.1.4.Final</version>
+      <version>1.1.6.Final</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -15,11 +15,12 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Weft does not need this. It stands for your framework's versions, such as Netty 4.1 and JUnit 5. -->
+      <!-- Weft does not need this. It stands for your framework's versions, such as Netty 4.1 and JUnit 5.
+           Spring Boot 4 has the same ones as Weft, so it would not test that they can differ. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>3.5.7</version>
+        <version>3.5.16</version>
         <scope>import</scope>
         <type>pom</type>
       </dependency>

@@ -5,6 +5,7 @@ import io.weft.gossip.wire.Accusation;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -75,6 +76,6 @@ final class AccusationExpander {
         known.add(accuser.id());
       }
     }
-    return known;
+    return Collections.unmodifiableList(known);
   }
 }

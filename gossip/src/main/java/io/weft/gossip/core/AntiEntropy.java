@@ -10,6 +10,7 @@ import io.weft.gossip.wire.OwnerDigest;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -313,7 +314,7 @@ final class AntiEntropy {
       long before = records.head();
       SignatureVerifier.Result result = verify(step, route, records, delta);
       if (result.verdict() == SignatureVerifier.Verdict.FORGED) {
-        return advanced;
+        return Collections.unmodifiableList(advanced);
       }
       boolean throttled = result.verdict() == SignatureVerifier.Verdict.THROTTLED;
       boolean continued = records.continuedBy(result.delta());
@@ -343,7 +344,7 @@ final class AntiEntropy {
         }
       }
     }
-    return advanced;
+    return Collections.unmodifiableList(advanced);
   }
 
   private SignatureVerifier.Result verify(

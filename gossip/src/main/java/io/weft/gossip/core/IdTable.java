@@ -121,6 +121,7 @@ final class IdTable<V> {
   }
 
   /** Returns true if the key is new. */
+  @SuppressWarnings("ReferenceEquality")
   boolean put(NodeId id, V value) {
     int slot = slot(id);
     if (id(slot) != null) {

@@ -5,6 +5,7 @@ import io.weft.gossip.MemberState;
 import io.weft.gossip.wire.MemberItem;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -77,6 +78,6 @@ final class UnverifiedMembers {
         expired.add(entry);
       }
     }
-    return expired;
+    return Collections.unmodifiableList(expired);
   }
 }

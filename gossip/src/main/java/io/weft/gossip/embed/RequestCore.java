@@ -70,7 +70,7 @@ final class RequestCore {
   }
 
   /** An open request in either direction, ordered by deadline. */
-  private abstract static sealed class Open implements Comparable<Open> {
+  abstract static sealed class Open implements Comparable<Open> {
     final long number;
     final long deadlineNanos;
     final Message request;

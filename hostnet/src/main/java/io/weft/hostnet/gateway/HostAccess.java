@@ -31,6 +31,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -183,7 +184,7 @@ public final class HostAccess implements Manager {
         elements.add(SetElement.of(GatewayRules.untranslated(ipv6).name(), ip.getAddress()));
       }
     }
-    return elements;
+    return Collections.unmodifiableList(elements);
   }
 
   /** The gateways whose rules are in force. Only their bridges may be opened to the host. */

@@ -105,7 +105,7 @@ final class DnsNames {
     return counts.keySet().stream()
         .sorted(
             Comparator.comparing(DnsNames::isContainerId)
-                .thenComparing(name -> -counts.getOrDefault(name, 0)))
+                .thenComparingInt(name -> -counts.getOrDefault(name, 0)))
         .toList();
   }
 

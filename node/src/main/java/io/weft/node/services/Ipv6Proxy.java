@@ -15,6 +15,7 @@ import io.weft.vxlan.manager.ReconcileDepth;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -137,7 +138,7 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
                         new ProxyFlows.Port(frontend.protocol(), own, port.port()), frontend));
       }
     }
-    return ports;
+    return Collections.unmodifiableMap(ports);
   }
 
   private List<IpAddress> addresses() {

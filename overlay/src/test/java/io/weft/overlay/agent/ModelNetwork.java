@@ -154,6 +154,7 @@ final class ModelNetwork {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality")
   void dial(SimHost from, long linkId, PeerAddress to, @Nullable NodeId expected) {
     Object life = from.life();
     clock.afterMillis(

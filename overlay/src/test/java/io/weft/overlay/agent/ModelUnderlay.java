@@ -13,6 +13,7 @@ import io.weft.vxlan.desired.RelayEntry;
 import io.weft.vxlan.desired.TunnelPath;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -109,7 +110,7 @@ final class ModelUnderlay {
               .orElse(null);
       at = next;
     }
-    return visited;
+    return Collections.unmodifiableList(visited);
   }
 
   static @Nullable DesiredTunnel tunnel(SimHost from, SimHost to) {

@@ -2,6 +2,7 @@ package io.weft.simulator.application;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.LockSupport;
@@ -80,11 +81,11 @@ final class VirtualLocks {
     List<VirtualHostThread> chain = new ArrayList<>();
     for (VirtualHostThread next = start; next != null; next = holder(next)) {
       if (chain.contains(next)) {
-        return chain;
+        return Collections.unmodifiableList(chain);
       }
       chain.add(next);
       if (next.gone()) {
-        return chain;
+        return Collections.unmodifiableList(chain);
       }
     }
     return List.of();

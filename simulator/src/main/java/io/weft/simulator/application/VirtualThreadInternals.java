@@ -49,10 +49,12 @@ final class VirtualThreadInternals {
 
   /** The monitors that a thread holds, and the one that it waits to enter or to be notified on. */
   record Monitors(List<Object> held, @Nullable Object wanted) {
+    @SuppressWarnings("ReferenceEquality")
     boolean holds(Object monitor) {
       return !wants(monitor) && held.stream().anyMatch(each -> each == monitor);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean wants(Object monitor) {
       return monitor == wanted;
     }

@@ -212,6 +212,7 @@ public final class SimNetwork {
   }
 
   /** Delivers the oldest message in flight, unless the link is partitioned. */
+  @SuppressWarnings("ReferenceEquality")
   private void arrive(SimLink link, int end) {
     if (link.cut) {
       link.stalled[end]++;

@@ -3,6 +3,7 @@ package io.weft.simulator.scenario;
 import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -143,7 +144,7 @@ final class FaultParser {
         faults.add(read(kind, next, forMillis, entry, body));
       }
     }
-    return faults;
+    return Collections.unmodifiableList(faults);
   }
 
   private FaultSpec read(FaultKind kind, long at, long forMillis, Section entry, YamlNode node) {

@@ -4,6 +4,7 @@ import io.weft.overlay.input.Literals;
 import io.weft.overlay.input.YamlNode;
 import io.weft.simulator.network.NatProfile;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -218,7 +219,7 @@ final class PlaceParser {
         links.add(new LinkSpec(ends.getFirst(), ends.getLast(), oneWay, own));
       }
     }
-    return links;
+    return Collections.unmodifiableList(links);
   }
 
   List<NatProfile> nats(List<ScenarioHost> hosts) {

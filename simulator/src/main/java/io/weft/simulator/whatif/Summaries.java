@@ -1,6 +1,7 @@
 package io.weft.simulator.whatif;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -123,7 +124,7 @@ public final class Summaries {
         .flatMap(service -> lost("Cut off from " + service.name(), service.clients()).stream())
         .limit(MAX_NAMES)
         .forEach(lines::add);
-    return lines;
+    return Collections.unmodifiableList(lines);
   }
 
   private static Optional<String> lost(String label, List<Outage> outages) {

@@ -490,7 +490,7 @@ class BlockingCodeTest {
           cluster.crash(1);
           cluster.advance(ofSeconds(2));
           assertThat(woke).containsExactly(2);
-          assertThat(pools.on(2).submit(() -> woke.remove(0)).get()).isEqualTo(2);
+          assertThat(pools.on(2).submit(() -> woke.removeFirst()).get()).isEqualTo(2);
         });
   }
 

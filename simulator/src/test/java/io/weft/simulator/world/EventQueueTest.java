@@ -38,7 +38,7 @@ class EventQueueTest {
     Random random = new Random(seed);
     EventQueue queue = new EventQueue();
     PriorityQueue<Entry> expected =
-        new PriorityQueue<>(Comparator.comparingLong(Entry::time).thenComparing(Entry::number));
+        new PriorityQueue<>(Comparator.comparingLong(Entry::time).thenComparingInt(Entry::number));
     List<Integer> ran = new ArrayList<>();
     long now = 0;
     int added = 0;

@@ -14,6 +14,7 @@ import io.weft.vxlan.kernel.Neighbour;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -154,7 +155,7 @@ final class EntryPlan {
     }
     Set<InetAddress> rest = new LinkedHashSet<>(all);
     others.forEach(rest::remove);
-    return rest;
+    return Collections.unmodifiableSet(rest);
   }
 
   private boolean isInherited(MacAddress mac) {

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -191,7 +192,7 @@ class KernelPeerCases {
         }
       }
     }
-    return ways;
+    return Collections.unmodifiableList(ways);
   }
 
   @ParameterizedTest

@@ -264,7 +264,7 @@ final class LinkHandler extends ByteToMessageDecoder {
 
   static String rootMessage(Throwable error) {
     Throwable root = error;
-    while (root.getCause() != null && root.getCause() != root) {
+    while (root.getCause() != null) {
       root = root.getCause();
     }
     String message = root.getMessage();

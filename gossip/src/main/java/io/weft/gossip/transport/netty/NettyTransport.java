@@ -440,6 +440,7 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void ready(LinkHandler link, @Nullable NodeId peer) {
       TransportListener to = listener;
       if (to == null || peer == null) {
@@ -489,6 +490,7 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void ready(LinkHandler link, @Nullable NodeId peer) {
       TransportListener to = listener;
       ChannelHandlerContext ctx = link.context();

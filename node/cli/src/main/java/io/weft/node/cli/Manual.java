@@ -36,7 +36,7 @@ record Manual(Path root, List<String> pages) {
               .filter(file -> file.endsWith(".md"))
               .map(Manual::pageName)
               .sorted(
-                  Comparator.comparing(page -> DIRECTORIES.indexOf(page.replaceAll("[^/]+$", ""))))
+                  Comparator.comparingInt(page -> DIRECTORIES.indexOf(page.replaceAll("[^/]+$", ""))))
               .toList());
     }
   }

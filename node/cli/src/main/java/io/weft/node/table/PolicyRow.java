@@ -3,6 +3,7 @@ package io.weft.node.table;
 import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.PolicyDirection;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,6 @@ public record PolicyRow(
               }
               rules.forEach(rule -> row.accept(rule.peersText(), rule.portsText()));
             });
-    return rows;
+    return Collections.unmodifiableList(rows);
   }
 }

@@ -199,6 +199,7 @@ final class Member implements AutoCloseable {
     Object to(Method method, Object[] args);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static Object proxy(Class<?> type, Answer answer) {
     return Proxy.newProxyInstance(
         type.getClassLoader(),

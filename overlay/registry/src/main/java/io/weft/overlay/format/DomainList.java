@@ -6,6 +6,7 @@ import io.weft.overlay.registry.Policy;
 import io.weft.vxlan.desired.DomainPeer;
 import io.weft.vxlan.desired.PortRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class DomainList {
         errors.add(String.valueOf(e.getMessage()));
       }
     }
-    return errors;
+    return Collections.unmodifiableList(errors);
   }
 
   private void addEntry(String entry) {

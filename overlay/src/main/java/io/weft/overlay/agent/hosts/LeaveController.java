@@ -273,12 +273,11 @@ public final class LeaveController implements Controller {
   @Override
   public void runDue() {
     checkedIndex = replica.index();
-    if (phase == Phase.STAYING) {
-      pendingRelease.runDue();
-    } else if (phase == Phase.AWAITING_CA) {
-      empty();
-    } else if (phase == Phase.EMPTYING) {
-      releaseIfEmpty();
+    switch (phase) {
+      case STAYING -> pendingRelease.runDue();
+      case AWAITING_CA -> empty();
+      case EMPTYING -> releaseIfEmpty();
+      default -> {}
     }
     if (mayStay() && released()) {
       // An unacknowledged release has committed, so the blocks may soon be reassigned (INV-IPAM-1).

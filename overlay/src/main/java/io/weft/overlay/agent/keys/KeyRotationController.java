@@ -19,6 +19,7 @@ import io.weft.overlay.registry.state.RegistryCommand;
 import io.weft.overlay.request.Reply;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -102,7 +103,7 @@ public final class KeyRotationController implements Controller {
             behind.add(new Behind(id, present));
           }
         });
-    return behind;
+    return Collections.unmodifiableList(behind);
   }
 
   private HostRecord.HeldKeys keysOf(NodeId id) {

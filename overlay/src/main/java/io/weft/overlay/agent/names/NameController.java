@@ -165,7 +165,7 @@ public final class NameController implements Controller {
         // Otherwise every host of a large cluster would open a tunnel to a suspect.
         .filter(peer -> !tunnels.isIdle(peer.id))
         .filter(peer -> !peer.closed)
-        .sorted(Comparator.comparing((Peer p) -> !responds(p)).thenComparing(p -> p.probeRound))
+        .sorted(Comparator.comparing((Peer p) -> !responds(p)).thenComparingLong(p -> p.probeRound))
         .limit(MAX_PROBES_PER_ROUND)
         .forEach(peer -> probe(peer, sources));
   }

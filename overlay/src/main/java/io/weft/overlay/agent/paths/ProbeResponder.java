@@ -9,6 +9,7 @@ import io.weft.overlay.agent.replication.ClusterContext;
 import io.weft.overlay.agent.routing.RelayRoute;
 import io.weft.security.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Answers the probes that end at this host, and forwards those that it relays. */
@@ -69,7 +70,7 @@ final class ProbeResponder {
       }
       route.add(id);
     }
-    return route;
+    return Collections.unmodifiableList(route);
   }
 
   private void answer(Neighbour from, NodeId origin, ProbeRequest request) {

@@ -62,7 +62,7 @@ public final class ScopeAudit implements Controller {
     Set<String> hidden = new TreeSet<>(endpoints.claimed(worker).keySet());
     hidden.removeIf(endpoints.known().of(worker)::containsKey);
     if (Collections.disjoint(hidden, before)) {
-      return hidden;
+      return Collections.unmodifiableSet(hidden);
     }
     if (cluster.replica().view().active(worker)) {
       var _ =

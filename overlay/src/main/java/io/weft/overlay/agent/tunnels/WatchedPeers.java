@@ -11,6 +11,7 @@ import io.weft.vxlan.desired.DesiredState;
 import io.weft.vxlan.desired.DesiredTunnel;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public final class WatchedPeers {
                 tunnel.udpPort()));
       }
     }
-    return peers;
+    return Collections.unmodifiableList(peers);
   }
 
   /** Returns the member that started later, which gets the tunnel if both have one address. */

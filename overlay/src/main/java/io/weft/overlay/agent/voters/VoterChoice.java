@@ -147,7 +147,7 @@ final class VoterChoice {
             Comparator.comparing((NodeId id) -> policy.pinned().contains(id))
                 .thenComparing(id -> id.equals(leader))
                 .thenComparing(this::fit)
-                .thenComparing(id -> unreachability(without(among, id)))
+                .thenComparingLong(id -> unreachability(without(among, id)))
                 .thenComparing(id -> spread(without(among, id))))
         .orElseThrow();
   }
@@ -159,7 +159,7 @@ final class VoterChoice {
         .min(
             Comparator.comparing((NodeId id) -> !policy.pinned().contains(id))
                 .thenComparing(id -> !id.equals(leader))
-                .thenComparing(id -> unreachability(with(present, id)))
+                .thenComparingLong(id -> unreachability(with(present, id)))
                 .thenComparing(id -> spread(with(present, id))))
         .orElseThrow();
   }

@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,7 +159,7 @@ public final class ClaimTracker {
         missing.add(new EndpointRequest.Claim(networkId, address, container.claimant(address)));
       }
     }
-    return missing;
+    return Collections.unmodifiableList(missing);
   }
 
   /** The claim's container or its replacement; null if there is neither. */

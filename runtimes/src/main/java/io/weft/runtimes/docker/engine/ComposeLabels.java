@@ -2,6 +2,7 @@ package io.weft.runtimes.docker.engine;
 
 import io.weft.overlay.registry.ComposeOrigin;
 import io.weft.overlay.registry.Network;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -46,7 +47,7 @@ public final class ComposeLabels {
     } else if (name.endsWith("_" + key)) {
       labels.put(PROJECT, name.substring(0, name.length() - key.length() - 1));
     }
-    return labels;
+    return Collections.unmodifiableMap(labels);
   }
 
   /**

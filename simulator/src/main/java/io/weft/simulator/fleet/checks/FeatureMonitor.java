@@ -16,6 +16,7 @@ import io.weft.simulator.scenario.FeatureWork;
 import io.weft.simulator.scenario.Invariants;
 import io.weft.simulator.scenario.Work;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -200,7 +201,7 @@ public final class FeatureMonitor implements Probes {
         dns.check(view, lapses::add);
       }
     }
-    return lapses;
+    return Collections.unmodifiableList(lapses);
   }
 
   private Viewpoint viewpoint(FleetHost host, List<FleetHost> members, List<Container> live) {

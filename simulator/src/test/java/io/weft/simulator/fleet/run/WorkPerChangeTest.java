@@ -61,7 +61,7 @@ class WorkPerChangeTest {
     List<String> grown =
         after.keySet().stream()
             .filter(m -> grew(before.getOrDefault(m, 0.0), after.get(m)))
-            .sorted(Comparator.comparing(m -> -after.get(m)))
+            .sorted(Comparator.comparingDouble(m -> -after.get(m)))
             .map(
                 m -> "%n  %s: %.0f -> %.0f".formatted(m, before.getOrDefault(m, 0.0), after.get(m)))
             .toList();

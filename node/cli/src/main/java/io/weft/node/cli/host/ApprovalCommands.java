@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 public final class ApprovalCommands {
   private ApprovalCommands() {}
 
-  private abstract static class Call extends AgentCall<ApprovalsView> {
+  abstract static class Call extends AgentCall<ApprovalsView> {
     @Override
     protected String text(ApprovalsView view) {
       Table table = new Table("HOST", "TYPE", "VALUE", "STATE");
@@ -25,7 +25,7 @@ public final class ApprovalCommands {
     }
   }
 
-  private abstract static class Change extends Call {
+  abstract static class Change extends Call {
     @Parameters(paramLabel = "HOST", description = "Worker name, ID or ID prefix.")
     private String node = "";
 

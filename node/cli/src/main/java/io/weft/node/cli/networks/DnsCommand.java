@@ -40,7 +40,7 @@ public final class DnsCommand extends CommandGroup {
     return table.format();
   }
 
-  private abstract static class Change extends AgentCall<DnsRecordsView> {
+  abstract static class Change extends AgentCall<DnsRecordsView> {
     @Parameters(index = "0", paramLabel = "NETWORK", description = "Network name.")
     String network = "";
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "  weft route export blue --table 100"
     })
 public final class RouteCommand extends CommandGroup {
-  private abstract static class Call extends AgentCall<RoutesView> {
+  abstract static class Call extends AgentCall<RoutesView> {
     @Override
     protected String text(RoutesView view) {
       Table table =
@@ -66,7 +66,7 @@ public final class RouteCommand extends CommandGroup {
     }
   }
 
-  private abstract static class Change extends Call {
+  abstract static class Change extends Call {
     @Parameters(index = "0", paramLabel = "NETWORK", description = "Network name.")
     String network = "";
   }

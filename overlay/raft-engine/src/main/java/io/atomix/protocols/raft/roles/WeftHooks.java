@@ -120,6 +120,7 @@ public final class WeftHooks {
   }
 
   /** Patch 3: defers a query until the leader's first entry is applied; null if it already is. */
+  @SuppressWarnings("ReferenceEquality")
   static @Nullable CompletableFuture<QueryResponse> awaitFirstEntry(
       RaftRole leader, RaftContext raft, LeaderAppender appender, QueryRequest request) {
     long first = appender.getIndex();
