@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.Lab;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.lab.acceptance.StoredRelease.Listing;
+import io.weft.node.api.ApiException;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.testing.Prerequisite;
 import io.weft.testing.Programs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -259,16 +258,17 @@ final class StoredReleasesTest {
 
   /** Sends a GET request, or a POST request if there is a body. */
   private JsonNode request(int number, String route, String body) {
-    Host host = hosts.host(number);
-    String curl = "curl -sS --unix-socket /run/weft/weft.sock http://localhost/v1/" + route;
     try {
-      if (!body.isEmpty()) {
-        Files.writeString(host.path("/run/request.json"), body);
-        curl += " --json @/run/request.json";
-      }
-      return StoredRelease.JSON.readTree(host.sh(curl));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return hosts
+          .host(number)
+          .client()
+          .call(
+              body.isEmpty() ? "GET" : "POST",
+              "/v1/" + route,
+              body.isEmpty() ? null : StoredRelease.JSON.readTree(body),
+              JsonNode.class);
+    } catch (ApiException e) {
+      throw new AssertionError("h%d: %s".formatted(number, route), e); // so that callers retry
     }
   }
 }
