@@ -17,7 +17,6 @@ Run the quick test suite. Tests that lack a privilege or a program are skipped a
   --verbose         Show Maven's output, which is also in target/weft-test.log.
   -Dtest=CLASS      Run one test class, whatever its tags. Implies --verbose.
   -pl MODULE -am    Build and test one module and its dependencies.
-  -Plint            Recompile with Error Prone and NullAway.
 EOF
 }
 
