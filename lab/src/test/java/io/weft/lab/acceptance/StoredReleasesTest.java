@@ -252,7 +252,9 @@ final class StoredReleasesTest {
     for (int host : numbers) {
       assertThat(hosts.host(host).path("/var/lib/weft/damaged")).doesNotExist();
       assertThat(hosts.host(host).log("agent").lines())
-          .noneMatch(line -> line.matches(".*(ERROR|damaged|diverged|lease-conflict|given-up).*"));
+          .noneMatch(
+              line ->
+                  line.matches(".*(ERROR|damaged|diverged|lease-conflict|given-up|not-restored).*"));
     }
   }
 
