@@ -139,7 +139,7 @@ class PartitionChaosTest {
     return agents
         .ask(host, "weft", "networks", "-o", "json")
         .path("networks")
-        .findValuesAsText("name");
+        .findValuesAsString("name");
   }
 
   private void nemesis(Fault fault, Runnable act) {

@@ -216,6 +216,10 @@ class KubernetesTest {
 
   @Test
   void thePodCidrsAreKubeadms() {
+    assertPodCidrsAreKubeadms();
+  }
+
+  private void assertPodCidrsAreKubeadms() {
     assertThat(cluster.host(1).sh(API + "networks")).contains("10.244.0.0/17", "fd00:244::/64");
   }
 
@@ -269,7 +273,7 @@ class KubernetesTest {
     assertNoPingLost();
     cluster.await("grep 'WeftStopped.*WeftReady' /run/reasons");
     cluster.controlPlane().kill("conditions");
-    thePodCidrsAreKubeadms();
+    assertPodCidrsAreKubeadms();
     StatusView after = cluster.host(2).client().status();
     assertThat(after.node()).isEqualTo(before.node());
     assertThat(after.generation()).isGreaterThan(before.generation());

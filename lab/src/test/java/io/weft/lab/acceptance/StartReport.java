@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ record StartReport(
       }
       facts.removeIf(fact -> fact.matches("(interface|route|reverse) docker_gwbridge.*"));
     }
-    return facts;
+    return Collections.unmodifiableSet(facts);
   }
 
   private String networkOf(String address) {

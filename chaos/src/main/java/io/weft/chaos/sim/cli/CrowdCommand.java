@@ -9,6 +9,7 @@ import io.weft.simulator.gossip.CrowdTrial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -105,7 +106,7 @@ final class CrowdCommand implements Callable<Integer> {
             TimeUnit.SECONDS.toNanos(seconds));
     CrowdReport picture = report == null ? null : new CrowdReport(plan);
     Progress progress = new Progress(output.err(), "virtual s");
-    long all = TimeUnit.NANOSECONDS.toSeconds(CrowdTrial.STRIKES_NANOS) + seconds;
+    long all = Duration.ofNanos(CrowdTrial.STRIKES_NANOS).toSeconds() + seconds;
     CrowdTrial.Outcome outcome =
         CrowdTrial.run(
             plan,

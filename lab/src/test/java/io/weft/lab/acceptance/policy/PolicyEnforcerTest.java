@@ -72,6 +72,10 @@ class PolicyEnforcerTest {
 
   @Test
   void repliesPassUntilTheRuleIsRevoked() throws IOException {
+    assertRepliesPassUntilRevoked();
+  }
+
+  private void assertRepliesPassUntilRevoked() throws IOException {
     host.sh("for f in /proc/sys/net/bridge/*tables; do [ ! -e $f ] || echo 0 >$f; done");
     rig.enforce(DB, "{podSelector: {matchLabels: {app: db}}, policyTypes: [Egress]}", UNUSED);
     assertDelivery(db, web, ++nextPort, false);
@@ -183,7 +187,7 @@ class PolicyEnforcerTest {
   @Test
   void anUnconfirmedEndpointGetsReplies() throws IOException {
     rig.two.unconfirmed = true;
-    repliesPassUntilTheRuleIsRevoked();
+    assertRepliesPassUntilRevoked();
   }
 
   @Test
