@@ -87,7 +87,7 @@ class AutomaticRotationTest {
   @Test
   void anUpgradeWarnsOfARevocationThatLevel1DidNotTrack() {
     SimHost voter = world.foundedAt(1).get(1);
-    NodeId former = HostWorld.identity(2).id();
+    NodeId former = Keys.identity(2).id();
     world.commit(1, new HostCommands.RegisterHost(former, "host-2"));
     world.commit(1, new HostCommands.RevokeHost(former));
     voter.featureLevel = FeatureLevel.SUPPORTED;

@@ -102,7 +102,7 @@ class CaRotationTest {
     assertThat(world.get(1).registry().caRotation().waitsFor()).containsExactly(behind.id);
     assertThat(world.get(1).identity.caCertificate()).isEqualTo(Keys.CA.certificate());
     assertThat(rotate(2, fresh()).refusal().message()).contains("is being replaced");
-    var stranger = new RegisterHost(HostWorld.identity(9).id(), "stranger");
+    var stranger = new RegisterHost(Keys.identity(9).id(), "stranger");
     assertThat(world.await(world.begin(1, stranger)).refusal().message())
         .contains("is being replaced");
 
@@ -133,7 +133,7 @@ class CaRotationTest {
 
   @Test
   void certificateForgedWithTheOldCaKeyIsRejectedAfterRotation_INV_SEC_3() {
-    SimHost stranger = world.add(9, HostWorld.identity(9));
+    SimHost stranger = world.add(9, Keys.identity(9));
     stranger.peers.add(new KnownPeer(world.get(1).address, world.get(1).id));
     stranger.start();
     world.until("it is in", () -> stranger.registry().created());

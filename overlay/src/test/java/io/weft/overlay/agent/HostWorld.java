@@ -19,7 +19,6 @@ import io.weft.overlay.registry.hosts.TokenCommands;
 import io.weft.overlay.registry.machine.RegistryCodec;
 import io.weft.overlay.registry.state.FeatureLevel;
 import io.weft.overlay.registry.state.RegistryCommand;
-import io.weft.security.identity.CertificateRequest;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.identity.Pem;
@@ -82,7 +81,7 @@ final class HostWorld {
 
   /** Host 1 founds the cluster and has created it. */
   HostWorld founded() {
-    NodeIdentity identity = identity(1);
+    NodeIdentity identity = Keys.identity(1);
     SimHost host = add(1, identity);
     host.founds = true;
     host.start();
@@ -198,14 +197,6 @@ final class HostWorld {
     }
   }
 
-  static NodeIdentity identity(int number) {
-    CertificateRequest request = CertificateRequest.create(Keys.of(number), "host-" + number);
-    var certificate =
-        Keys.CA.sign(
-            request, "host-" + number, java.time.Instant.ofEpochMilli(VirtualClock.EPOCH_MILLIS));
-    return NodeIdentity.of(Keys.of(number).getPrivate(), certificate, Keys.CA.certificate());
-  }
-
   /** A token that the registry knows. */
   JoinToken token(int onHost, int uses) {
     return token(onHost, uses, Grant.ADMIN);
@@ -226,9 +217,7 @@ final class HostWorld {
         .setSecret(token.secret())
         .setFeatureLevel(FeatureLevel.SUPPORTED)
         .setName("host-" + number)
-        .setCertificateRequest(
-            ByteString.copyFrom(
-                CertificateRequest.create(Keys.of(number), "host-" + number).encoded()))
+        .setCertificateRequest(ByteString.copyFrom(Keys.request(number).encoded()))
         .build();
   }
 

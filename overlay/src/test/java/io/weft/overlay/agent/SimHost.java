@@ -18,7 +18,6 @@ import io.weft.overlay.dns.HostProbe;
 import io.weft.overlay.endpoint.LocalState;
 import io.weft.overlay.endpoint.PlanFailure;
 import io.weft.overlay.records.DriverKind;
-import io.weft.overlay.registry.Blob;
 import io.weft.overlay.registry.MalformedRegistryException;
 import io.weft.overlay.registry.atomix.EngineConfig;
 import io.weft.overlay.registry.atomix.EpochLogs;
@@ -26,7 +25,6 @@ import io.weft.overlay.registry.machine.RegistryMachine;
 import io.weft.overlay.registry.machine.RegistryState;
 import io.weft.overlay.service.Connections;
 import io.weft.raft.RaftRuntime;
-import io.weft.security.custody.CaCustody;
 import io.weft.security.identity.NodeId;
 import io.weft.security.identity.NodeIdentity;
 import io.weft.security.keyring.GossipKeys;
@@ -213,9 +211,7 @@ final class SimHost {
         0,
         1400,
         founds
-            ? new HostOptions.Founding(
-                Blob.of(CaCustody.wrap(Keys.CA, identity.certificate().getPublicKey())),
-                HostWorld.QUARANTINE_MILLIS)
+            ? new HostOptions.Founding(Keys.wrappedCa(identity), HostWorld.QUARANTINE_MILLIS)
             : null,
         made.hasState(),
         starts > 1,

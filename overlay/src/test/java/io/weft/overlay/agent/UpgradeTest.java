@@ -106,7 +106,7 @@ class UpgradeTest {
 
   @Test
   void aRequestWaitsForTheGenesisEntry() {
-    SimHost founder = world.add(1, HostWorld.identity(1));
+    SimHost founder = world.add(1, Keys.identity(1));
     founder.founds = true;
     founder.start();
     assertThat(founder.registry().created()).isFalse();
@@ -143,7 +143,7 @@ class UpgradeTest {
   void anOlderRegistryRisesToTheOldestLevelWithoutItsAbsentHosts(int level) {
     SimHost voter = world.foundedAt(level).get(1);
     world.commit(1, CreateNetwork.named("kept"));
-    world.commit(1, new HostCommands.RegisterHost(HostWorld.identity(2).id(), "host-2"));
+    world.commit(1, new HostCommands.RegisterHost(Keys.identity(2).id(), "host-2"));
     assertThat(voter.problems()).contains("registry-outdated");
     assertThat(world.await(world.begin(1, CreateNetwork.named("early"))).refusal().message())
         .contains("nothing was changed", "feature level " + level);
