@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed switches threads at the same places, whenever the JVM loaded their classes. */
@@ -71,6 +72,7 @@ class SwitchReplayTest {
   }
 
   @Test
+  @Tag("ci")
   void aClassLoadedBeforeTheFirstSimulationSwitchesAsOneLoadedAfter() throws Exception {
     Process jvm =
         Programs.command(

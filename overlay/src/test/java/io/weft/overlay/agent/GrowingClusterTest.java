@@ -8,6 +8,7 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +100,7 @@ class GrowingClusterTest {
   }
 
   @Test
+  @Tag("ci")
   void aVoterThatWasReplacedWhileItWasAwayVotesNoMore() {
     world.grown(4);
     assertThat(world.voters()).hasSize(3);

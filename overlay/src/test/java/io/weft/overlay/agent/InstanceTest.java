@@ -14,6 +14,7 @@ import io.weft.overlay.registry.networks.NetworkCommands;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class InstanceTest {
   }
 
   @ParameterizedTest
+  @Tag("ci")
   @CsvSource({"67,false", "68,false", "69,false", "70,false", "67,true", "68,true"})
   void anIndistinguishableCloneYieldsAddressesAndTunnels(long seed, boolean withWorker) {
     world.close();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class StarvationTest {
   }
 
   @ParameterizedTest
+  @Tag("ci")
   @CsvSource({"60, 0, true, false", "60, 0, false, true", "60, 15, true, true", "0, 0, true, true"})
   void onlyAStartingPeerGetsMoreTimeUnderMildContention(
       long waitMillis, int ageSeconds, boolean portOpen, boolean failsSoon) {

@@ -142,6 +142,7 @@ class UserEventsTest {
   }
 
   @Test
+  @Tag("ci")
   void aHostThatReturnsTooLateReportsTheGap() {
     world.grown(3);
     world.network.cut(3);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.weft.gossip.GossipConfig;
 import io.weft.simulator.network.NetworkProfile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GossipCrowdTest {
@@ -13,6 +14,7 @@ class GossipCrowdTest {
   }
 
   @Test
+  @Tag("ci")
   void aCrowdComesToKnowItselfAndTakesTheSameWayEachTime() {
     GossipCrowd.Outcome first = run();
     assertThat(first.unknown()).isZero();

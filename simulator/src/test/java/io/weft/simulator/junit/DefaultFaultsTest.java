@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +111,7 @@ class DefaultFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void aCrashAtASyncThatFollowsNoWriteIsFound() {
     assertFoundIn(
         host -> {

@@ -171,6 +171,7 @@ class ProcessFaultsTest {
   }
 
   @ParameterizedTest
+  @Tag("ci")
   @CsvSource({
     "PAUSE, pause {",
     "HOLD, hold {",

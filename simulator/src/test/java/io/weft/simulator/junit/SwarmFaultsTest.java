@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class SwarmFaultsTest {
   }
 
   @Test
+  @Tag("ci")
   void aQuickRestartAfterARareMessageIsFoundShrunkAndReplayed() {
     Simulation<MemberCluster> simulation = Simulation.members(3).reports(reports);
     Simulation.Script<MemberCluster> script = SwarmFaultsTest::restartAfterRareRequest;

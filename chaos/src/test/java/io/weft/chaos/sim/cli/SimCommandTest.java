@@ -190,6 +190,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void cutting_off_the_leader_scales_with_the_hosts_and_is_measured() throws IOException {
     String file =
         file(
@@ -224,6 +225,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void a_runs_history_has_each_write_that_its_rates_count() throws IOException {
     String file =
         file(
@@ -269,6 +271,7 @@ class SimCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void a_run_without_faults_has_no_elections_or_suspicions() throws IOException {
     assertThat(weft("sim", "run", file("{hosts: 3, duration: 10s}")).out())
         .contains("elections = 0", "suspicions = 0");

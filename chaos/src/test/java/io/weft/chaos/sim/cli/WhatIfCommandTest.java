@@ -71,6 +71,7 @@ final class WhatIfCommandTest {
   }
 
   @Test
+  @Tag("ci")
   void aVoterThatIsAlreadyDownCountsAgainstTheQuorum() throws IOException {
     JsonNode json =
         new ObjectMapper()

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** From observed connections to policies, checked with the evaluator. */
@@ -284,6 +285,7 @@ class SuggestionTest {
   }
 
   @Test
+  @Tag("ci")
   void theHistoryIsBoundedAndReportsWhatItDropped() {
     Party db = endpoint(Map.of("app", "db"));
     history.add(tcp(endpoint(Map.of("app", "web")), db, 5432), true, false, NOW - 9_000);

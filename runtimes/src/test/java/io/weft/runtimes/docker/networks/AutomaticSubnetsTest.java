@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class AutomaticSubnetsTest {
   }
 
   @Test
+  @Tag("ci")
   void offersOutlastTurnoverAndSufficeFor500Networks(@TempDir Path directory) throws IOException {
     try (DriverRig rig = new DriverRig(directory)) {
       for (int i = 0; i < 800; i++) {
