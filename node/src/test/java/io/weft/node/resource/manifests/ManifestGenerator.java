@@ -106,6 +106,7 @@ final class ManifestGenerator {
   private final Map<String, List<String>> samples = new LinkedHashMap<>();
   private final JsonNode definitions;
   private final Random random;
+  private String favored = "";
 
   ManifestGenerator(long seed) throws IOException {
     random = new Random(seed);
@@ -135,6 +136,11 @@ final class ManifestGenerator {
   /** Every key that has samples, as DEFINITION.KEY. */
   List<String> keys() {
     return List.copyOf(samples.keySet());
+  }
+
+  /** Makes this DEFINITION.KEY likely, and the optional keys that may conflict with it rare. */
+  void favor(String path) {
+    favored = path;
   }
 
   boolean isRequired(String definition, String key) {
@@ -170,11 +176,17 @@ final class ManifestGenerator {
     for (var property : definitions.get(definition).get("properties").properties()) {
       String key = property.getKey();
       Object value = value(item, key);
-      if (isRequired(definition, key) || random.nextBoolean()) {
+      if (isRequired(definition, key) || includes(definition, key)) {
         item.values().put(key, value);
       }
     }
     return item;
+  }
+
+  private boolean includes(String definition, String optionalKey) {
+    return favored.startsWith(definition + ".")
+        ? favored.equals(definition + "." + optionalKey) || random.nextInt(8) == 0
+        : random.nextBoolean();
   }
 
   Object value(Item item, String key) {

@@ -40,6 +40,9 @@ final class ManifestPropertyTest {
     Set<String> edited = new HashSet<>();
     for (long seed = 0; seed < SEEDS || (seed < 200 && !edited.containsAll(keys)); seed++) {
       ManifestGenerator generator = new ManifestGenerator(seed);
+      if (seed >= SEEDS) {
+        keys.stream().filter(key -> !edited.contains(key)).findFirst().ifPresent(generator::favor);
+      }
       Item manifest = generator.manifest(text -> build(text).isPresent());
       Original original = Original.of(manifest.toString());
       for (Item item : manifest.all().skip(1).toList()) {
