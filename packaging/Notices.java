@@ -126,11 +126,10 @@ final class Notices {
             .formatted("=".repeat(100), title(component), licenses(component), source(component)));
     texts.stream()
         .distinct()
-        .map(
-            text -> {
-              String first = firstUse.putIfAbsent(text, title(component));
-              return first == null ? text.stripTrailing() : "See also the texts under " + first;
-            })
+        .map(text -> {
+          String first = firstUse.putIfAbsent(text, title(component));
+          return first == null ? text.stripTrailing() : "See also the texts under " + first;
+        })
         .distinct()
         .forEach(text -> output.append('\n').append(text).append('\n'));
   }

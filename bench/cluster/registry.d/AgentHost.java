@@ -137,15 +137,14 @@ final class AgentHost {
   private static void fill(ControlLoop loop, int networks, int leases) {
     Thread.ofPlatform()
         .daemon(true)
-        .start(
-            () -> {
-              try {
-                new Filling(loop).run(networks, leases);
-                System.out.println("filled");
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        .start(() -> {
+          try {
+            new Filling(loop).run(networks, leases);
+            System.out.println("filled");
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   private static void tell(ControlLoop loop, NodeIdentity identity, Path all) throws Exception {
@@ -153,13 +152,12 @@ final class AgentHost {
     boolean asked = false;
     while (true) {
       String now =
-          loop.read(
-                  core ->
-                      core.registry().created()
-                          + " "
-                          + core.registryRole()
-                          + " "
-                          + core.registry().wantedVoters().size())
+          loop.read(core ->
+                  core.registry().created()
+                      + " "
+                      + core.registryRole()
+                      + " "
+                      + core.registry().wantedVoters().size())
               .get(1, TimeUnit.MINUTES);
       if (!now.equals(told)) {
         System.out.println(now);

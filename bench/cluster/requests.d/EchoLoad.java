@@ -57,14 +57,13 @@ final class EchoLoad {
     while (System.nanoTime() < endNanos) {
       CompletableFuture<Void> call = echo.apply(payload).thenAccept(this::check);
       if (call.state() != CompletableFuture.State.SUCCESS) { // otherwise loop, to bound the stack
-        call.whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                next(endNanos, client);
-              } else {
-                client.completeExceptionally(error);
-              }
-            });
+        call.whenComplete((_, error) -> {
+          if (error == null) {
+            next(endNanos, client);
+          } else {
+            client.completeExceptionally(error);
+          }
+        });
         return;
       }
     }

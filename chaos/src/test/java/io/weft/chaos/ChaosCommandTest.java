@@ -76,14 +76,11 @@ class ChaosCommandTest {
     assertThat(err.toString().lines())
         .hasSize(11)
         .allSatisfy(line -> assertThat(line).startsWith("weft: "))
-        .anySatisfy(
-            line ->
-                assertThat(line)
-                    .contains("'x': use one of names, addresses, members, traffic, watch"))
+        .anySatisfy(line ->
+            assertThat(line).contains("'x': use one of names, addresses, members, traffic, watch"))
         .anySatisfy(line -> assertThat(line).contains("'sabotage' needs endpoints"))
-        .anySatisfy(
-            line ->
-                assertThat(line).contains("cannot target 'nobody'; its targets are one, leader"))
+        .anySatisfy(line ->
+            assertThat(line).contains("cannot target 'nobody'; its targets are one, leader"))
         .anySatisfy(line -> assertThat(line).contains("'flood': use kill, stop, storm, "));
     assertThat(dir).isEmptyDirectory();
   }

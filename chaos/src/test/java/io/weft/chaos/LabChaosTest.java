@@ -129,11 +129,10 @@ final class LabChaosTest {
     Path program = cluster.process(before).resolve("exe");
     Path bystander = cluster.process("host3");
     CompletableFuture<Void> crash =
-        CompletableFuture.runAsync(
-            () -> {
-              Retry.until(before + " has ended", () -> !Files.exists(program));
-              cluster.kill("host3", bystander);
-            });
+        CompletableFuture.runAsync(() -> {
+          Retry.until(before + " has ended", () -> !Files.exists(program));
+          cluster.kill("host3", bystander);
+        });
     RunPlan plan =
         new RunPlan("lab", "names", nemesis, HOSTS, 1, 5, 1, new Hold(holdMillis, holdMillis), 0);
     List<RoundResult> results = new ArrayList<>();

@@ -80,11 +80,9 @@ class ModuleRulesTest {
     assertThat(members).isNotEmpty();
     assertThat(
             members.stream()
-                .filter(
-                    member ->
-                        member.getAllInvolvedRawTypes().stream()
-                            .anyMatch(
-                                type -> type.getName().startsWith("io.weft.") && !isApi(type))))
+                .filter(member ->
+                    member.getAllInvolvedRawTypes().stream()
+                        .anyMatch(type -> type.getName().startsWith("io.weft.") && !isApi(type))))
         .isEmpty();
   }
 
@@ -92,10 +90,9 @@ class ModuleRulesTest {
     return type.getModifiers().contains(JavaModifier.PUBLIC)
         && type.getEnclosingClass()
             .map(ModuleRulesTest::isApi)
-            .orElseGet(
-                () ->
-                    type.isAnnotatedWith(PublicApi.class)
-                        || type.getPackage().isAnnotatedWith(PublicApi.class));
+            .orElseGet(() ->
+                type.isAnnotatedWith(PublicApi.class)
+                    || type.getPackage().isAnnotatedWith(PublicApi.class));
   }
 
   @Test
@@ -137,13 +134,12 @@ class ModuleRulesTest {
             Conntrack.class, "purge|delete|copy.*",
             DataPlane.class, "apply",
             Manager.class, "apply")
-        .forEach(
-            (api, writes) ->
-                classes.stream()
-                    .filter(type -> type.isAssignableTo(api))
-                    .flatMap(type -> type.getMethods().stream())
-                    .filter(method -> method.getName().matches(writes))
-                    .forEach(pending::add));
+        .forEach((api, writes) ->
+            classes.stream()
+                .filter(type -> type.isAssignableTo(api))
+                .flatMap(type -> type.getMethods().stream())
+                .filter(method -> method.getName().matches(writes))
+                .forEach(pending::add));
     // Follows the callers up through the data plane's modules, to the first class of the agent.
     Set<JavaCodeUnit> seen = new HashSet<>(pending);
     Set<String> writers = new TreeSet<>();

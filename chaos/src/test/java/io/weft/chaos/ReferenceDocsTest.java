@@ -72,14 +72,13 @@ class ReferenceDocsTest {
             "class NetworkPolicyReader", " AUDIT =([^;]*);",
             "record WorkerScope(", "_LABEL =([^;]*);");
     String sources = String.join("\0", agentSources(""));
-    declarations.forEach(
-        (type, regex) -> {
-          String source = find(Pattern.quote(type) + "([^\0]*)", sources).getFirst();
-          assertThat(find("\"([^\"]+)\"", find(regex, source).toString()))
-              .as(type)
-              .isNotEmpty()
-              .isSubsetOf(listed);
-        });
+    declarations.forEach((type, regex) -> {
+      String source = find(Pattern.quote(type) + "([^\0]*)", sources).getFirst();
+      assertThat(find("\"([^\"]+)\"", find(regex, source).toString()))
+          .as(type)
+          .isNotEmpty()
+          .isSubsetOf(listed);
+    });
   }
 
   /** The code spans in the first column of a page's tables. */

@@ -51,12 +51,11 @@ final class Rounds {
 
     assertThat(results).as(folder.plan().command()).hasSize(rounds);
     assertThat(results)
-        .allSatisfy(
-            round -> {
-              assertThat(round.violations()).as("round %s", round).isEmpty();
-              assertThat(round.gaps()).isEmpty();
-              assertThat(round.answered()).isPositive();
-            });
+        .allSatisfy(round -> {
+          assertThat(round.violations()).as("round %s", round).isEmpty();
+          assertThat(round.gaps()).isEmpty();
+          assertThat(round.answered()).isPositive();
+        });
     String first = cluster.hosts().getFirst();
     if (cluster.client(first).status().driver().equals("user")) {
       assertThat(results.getLast().footprints()).containsKeys(first, first + " encryptor");

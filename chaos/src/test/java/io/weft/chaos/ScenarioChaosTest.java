@@ -34,22 +34,21 @@ final class ScenarioChaosTest {
         run(
             WORKLOAD
                 + """
-        duration: 10s
-        hosts: 3
-        config: {gossip: {suspicionMultiplier: 2}}
-        faults:
-          - {at: 5s, for: 2s, clockDrift: {hosts: [2], rate: 1.02}}
-          - {at: 9s, crash: {hosts: [3]}}
-        """);
+                duration: 10s
+                hosts: 3
+                config: {gossip: {suspicionMultiplier: 2}}
+                faults:
+                  - {at: 5s, for: 2s, clockDrift: {hosts: [2], rate: 1.02}}
+                  - {at: 9s, crash: {hosts: [3]}}
+                """);
 
     assertThat(result.notReproduced()).singleElement().asString().contains("clockDrift");
     Comparison.FaultTimes crash = result.faults().getFirst();
     assertThat(List.of(crash.detection(), crash.convergence(), result.convergence()))
-        .allSatisfy(
-            times -> {
-              assertThat(times.simulated()).isPositive();
-              assertThat(times.real()).isPositive();
-            });
+        .allSatisfy(times -> {
+          assertThat(times.simulated()).isPositive();
+          assertThat(times.real()).isPositive();
+        });
   }
 
   @Test
@@ -60,28 +59,28 @@ final class ScenarioChaosTest {
         run(
             WORKLOAD
                 + """
-          - {at: 4s, every: 5s, until: 50s, churn: {network: blue, fraction: 20%}}
-          - {at: 9s, traffic: {network: blue}}
-          - {at: 12s, rotateTunnelKeys: {}}
-        duration: 90s
-        hosts: [a, b, {name: c, region: eu}, {name: d, number: 7}]
-        network: {loss: 0.1%}
-        faults:
-          - {at: 10s, for: 3s, pause: {hosts: [leader]}}
-          - {at: 14s, for: 4s, partition: [[a, b], [b, c, d]]}
-          - {at: 15s, for: 4s, flap: {groups: [[a], [b, c, d]], period: 2s}}
-          - {at: 19s, for: 2s, partition: [[a], [b, c]], oneWay: true}
-          - {at: 21s, for: 2s, block: {between: [[a], [b]], protocol: udp}}
-          - {at: 22s, for: 3s, loss: {hosts: [b], rate: 10%}}
-          - {at: 22s, for: 3s, delay: {hosts: [c], by: 20ms}}
-          - {at: 22s, for: 3s, duplicate: {hosts: [c], rate: 50%}}
-          - {at: 26s, for: 2s, fullDisk: {hosts: [c]}}
-          - {at: 35s, join: {hosts: [d]}}
-          - {at: 45s, upgrade: {hosts: [b], config: {gossip: {syncInterval: 5s}}}}
-          - {at: 55s, address: {host: c, to: 10.0.0.44}}
-          - {at: 70s, wipe: {hosts: [d]}}
-        expect: {convergedWithin: 60s}
-        """);
+                  - {at: 4s, every: 5s, until: 50s, churn: {network: blue, fraction: 20%}}
+                  - {at: 9s, traffic: {network: blue}}
+                  - {at: 12s, rotateTunnelKeys: {}}
+                duration: 90s
+                hosts: [a, b, {name: c, region: eu}, {name: d, number: 7}]
+                network: {loss: 0.1%}
+                faults:
+                  - {at: 10s, for: 3s, pause: {hosts: [leader]}}
+                  - {at: 14s, for: 4s, partition: [[a, b], [b, c, d]]}
+                  - {at: 15s, for: 4s, flap: {groups: [[a], [b, c, d]], period: 2s}}
+                  - {at: 19s, for: 2s, partition: [[a], [b, c]], oneWay: true}
+                  - {at: 21s, for: 2s, block: {between: [[a], [b]], protocol: udp}}
+                  - {at: 22s, for: 3s, loss: {hosts: [b], rate: 10%}}
+                  - {at: 22s, for: 3s, delay: {hosts: [c], by: 20ms}}
+                  - {at: 22s, for: 3s, duplicate: {hosts: [c], rate: 50%}}
+                  - {at: 26s, for: 2s, fullDisk: {hosts: [c]}}
+                  - {at: 35s, join: {hosts: [d]}}
+                  - {at: 45s, upgrade: {hosts: [b], config: {gossip: {syncInterval: 5s}}}}
+                  - {at: 55s, address: {host: c, to: 10.0.0.44}}
+                  - {at: 70s, wipe: {hosts: [d]}}
+                expect: {convergedWithin: 60s}
+                """);
 
     assertThat(result.notReproduced()).isEmpty();
     assertThat(result.convergence().real()).isNotNull();
@@ -94,11 +93,11 @@ final class ScenarioChaosTest {
         run(
             WORKLOAD
                 + """
-        duration: 50s
-        hosts: 3
-        nats: [{hosts: [1]}]
-        faults: [{at: 15s, for: 35s, partition: [[1, 2], [2, 3]]}]
-        """);
+                duration: 50s
+                hosts: 3
+                nats: [{hosts: [1]}]
+                faults: [{at: 15s, for: 35s, partition: [[1, 2], [2, 3]]}]
+                """);
 
     assertThat(result.routesChecked()).isEqualTo(4);
   }

@@ -136,12 +136,11 @@ final class WhatIfLabTest {
     lab.heal();
     Map<String, LabProbe> before = probes(HOSTS);
     awaitWorking(before);
-    await(
-        () ->
-            new ApiClient(lab.socket(1))
-                .get("/v1/topology", TopologyView.class).hosts().stream()
-                    .filter(host -> !host.present() || !host.unreachable().isEmpty())
-                    .toList());
+    await(() ->
+        new ApiClient(lab.socket(1))
+            .get("/v1/topology", TopologyView.class).hosts().stream()
+                .filter(host -> !host.present() || !host.unreachable().isEmpty())
+                .toList());
     Prediction prediction =
         new ObjectMapper()
             .readValue(on(1, "sim what-if --jobs 1 -o json --only " + loss), Analysis.class)
@@ -160,14 +159,13 @@ final class WhatIfLabTest {
     Map<String, LabProbe> recovering = new TreeMap<>(probes);
     recovering.keySet().removeAll(down);
     awaitWorking(recovering);
-    probes.forEach(
-        (key, probe) ->
-            System.out.printf(
-                "%-12s %-22s predicted %-7s lab %s%n",
-                loss,
-                key,
-                predicted.containsKey(key) ? predicted.get(key).duration() : "ok",
-                new Outage(List.of(), probe.seconds(), probe.neverWorked()).duration()));
+    probes.forEach((key, probe) ->
+        System.out.printf(
+            "%-12s %-22s predicted %-7s lab %s%n",
+            loss,
+            key,
+            predicted.containsKey(key) ? predicted.get(key).duration() : "ok",
+            new Outage(List.of(), probe.seconds(), probe.neverWorked()).duration()));
     assertThat(probes.keySet())
         .as(loss)
         .filteredOn(key -> probes.get(key).neverWorked())

@@ -18,13 +18,11 @@ public final class TwoMembers {
     try (var first = Membership.builder("web-1", secret).bind(anyPort).start();
         var second = Membership.builder("web-2", secret).bind(anyPort).start()) {
       var received = new CompletableFuture<byte[]>();
-      second.listen(
-          event -> {
-            if (event instanceof GossipEvent.RecordChanged change
-                && change.key().equals("catalog")) {
-              received.complete(change.value());
-            }
-          });
+      second.listen(event -> {
+        if (event instanceof GossipEvent.RecordChanged change && change.key().equals("catalog")) {
+          received.complete(change.value());
+        }
+      });
       second.join(first.self().address().toString());
       first.put("catalog", new byte[5000]); // too large for a datagram, so it travels over TLS
       System.out.println("web-2 received " + received.get(2, TimeUnit.MINUTES).length + " bytes");

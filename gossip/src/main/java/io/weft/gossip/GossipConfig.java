@@ -116,11 +116,10 @@ public record GossipConfig(
 
   /** Returns a copy with the given probe interval and timeout. */
   public GossipConfig withProbe(long intervalMillis, long timeoutMillis) {
-    return with(
-        settings -> {
-          settings.probeIntervalMillis = intervalMillis;
-          settings.probeTimeoutMillis = timeoutMillis;
-        });
+    return with(settings -> {
+      settings.probeIntervalMillis = intervalMillis;
+      settings.probeTimeoutMillis = timeoutMillis;
+    });
   }
 
   /** Returns a copy with the given maximum datagram size. */
@@ -130,21 +129,19 @@ public record GossipConfig(
 
   /** Returns a copy with the given retention of departed members and tombstones. */
   public GossipConfig withRetention(long deadMillis, long tombstonesMillis) {
-    return with(
-        settings -> {
-          settings.deadRetentionMillis = deadMillis;
-          settings.tombstoneMillis = tombstonesMillis;
-        });
+    return with(settings -> {
+      settings.deadRetentionMillis = deadMillis;
+      settings.tombstoneMillis = tombstonesMillis;
+    });
   }
 
   /** Returns a copy with the given suspicion settings. */
   public GossipConfig withSuspicion(int multiplier, int maxMultiplier, int maxLocalHealth) {
-    return with(
-        settings -> {
-          settings.suspicionMultiplier = multiplier;
-          settings.suspicionMaxMultiplier = maxMultiplier;
-          settings.localHealthMax = maxLocalHealth;
-        });
+    return with(settings -> {
+      settings.suspicionMultiplier = multiplier;
+      settings.suspicionMaxMultiplier = maxMultiplier;
+      settings.localHealthMax = maxLocalHealth;
+    });
   }
 
   /** Returns a copy with the given hold time for flap damping. */

@@ -31,7 +31,10 @@ record CniList(String network, Path socket, Predicate<String> installed) {
   }
 
   static List<String> types(ObjectNode list) {
-    return list.path("plugins").valueStream().map(entry -> entry.path("type").asString("")).toList();
+    return list.path("plugins")
+        .valueStream()
+        .map(entry -> entry.path("type").asString(""))
+        .toList();
   }
 
   /** A copy with Weft's settings, and every other entry and key in its place. */
@@ -56,7 +59,8 @@ record CniList(String network, Path socket, Predicate<String> installed) {
     if (installed.test(type)) {
       return Optional.of(entry(list, type));
     }
-    list.withArrayProperty("plugins").removeIf(entry -> entry.path("type").asString("").equals(type));
+    list.withArrayProperty("plugins")
+        .removeIf(entry -> entry.path("type").asString("").equals(type));
     return Optional.empty();
   }
 

@@ -43,10 +43,9 @@ record NodeAddressSync(CoreClient calls, NodeOptions options) {
 
   private void relabel(EndpointRecord gateway, SortedMap<String, String> labels) {
     Metadata metadata = new Metadata(gateway.name(), labels, gateway.aliases(), gateway.ports());
-    calls.<LocalEndpoint>await(
-        reply ->
-            new HostInput.EndpointStep(
-                new EndpointRequest.Join(
-                    Owner.gateway(gateway.networkId()), metadata, "", Stage.CREATED, reply)));
+    calls.<LocalEndpoint>await(reply ->
+        new HostInput.EndpointStep(
+            new EndpointRequest.Join(
+                Owner.gateway(gateway.networkId()), metadata, "", Stage.CREATED, reply)));
   }
 }

@@ -133,13 +133,12 @@ final class NodeController implements AutoCloseable {
               () ->
                   watches
                       .node()
-                      .ifPresent(
-                          own ->
-                              condition.reconcile(
-                                  own,
-                                  membership.admits(watches.nodeUid())
-                                      ? network.obstacle()
-                                      : NodeMembership.NOT_ADMITTED)));
+                      .ifPresent(own ->
+                          condition.reconcile(
+                              own,
+                              membership.admits(watches.nodeUid())
+                                  ? network.obstacle()
+                                  : NodeMembership.NOT_ADMITTED)));
         }
       }
     } catch (InterruptedException e) {
@@ -154,10 +153,9 @@ final class NodeController implements AutoCloseable {
     boolean watching = !pastGrace(watchingNanos);
     String label = Boolean.toString(watching && !options.worker);
     if (!label.equals(calls.self().labels().getOrDefault(ClusterState.WATCHING, ""))) {
-      calls.<SortedMap<String, String>>await(
-          reply ->
-              new HostInput.ChangeLabels(
-                  new TreeMap<>(Map.of(ClusterState.WATCHING, label)), List.of(), reply));
+      calls.<SortedMap<String, String>>await(reply ->
+          new HostInput.ChangeLabels(
+              new TreeMap<>(Map.of(ClusterState.WATCHING, label)), List.of(), reply));
     }
     if (!watching) {
       throw new ApiException(

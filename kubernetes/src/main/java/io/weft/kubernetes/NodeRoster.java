@@ -117,9 +117,8 @@ record NodeRoster(String version, Roster roster) {
     data.forEach((id, node) -> hosts.put(new NodeId(id), new Roster.Entry(node, Status.MEMBER)));
     for (Status status : LISTED) {
       ids(get.apply(key(status)))
-          .forEach(
-              id ->
-                  hosts.computeIfPresent(id, (_, entry) -> new Roster.Entry(entry.node(), status)));
+          .forEach(id ->
+              hosts.computeIfPresent(id, (_, entry) -> new Roster.Entry(entry.node(), status)));
     }
     Roster.Bid bid =
         get.apply("bidder").isEmpty()

@@ -65,11 +65,10 @@ final class PodMetadata {
                 .filter(c -> "Always".equals(c.getRestartPolicy())))
         .flatMap(container -> container.getPorts().stream())
         .filter(port -> port.getName() != null)
-        .forEach(
-            port ->
-                all.putIfAbsent(
-                    PolicyLabels.PORT + port.getName(),
-                    port.getProtocol().toLowerCase(Locale.ROOT) + "/" + port.getContainerPort()));
+        .forEach(port ->
+            all.putIfAbsent(
+                PolicyLabels.PORT + port.getName(),
+                port.getProtocol().toLowerCase(Locale.ROOT) + "/" + port.getContainerPort()));
     SortedMap<String, String> labels =
         fit(all) ? all : MetadataBudget.required(all, policies, uses);
     labels.putAll(identity);

@@ -36,12 +36,10 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
     try {
       policies.watch.refresh(namespace);
       return fetch(namespace, name, uid)
-          .orElseThrow(
-              () ->
-                  new ApiException(
-                      ErrorKind.REFUSED,
-                      "the API server has no pod %s/%s with UID %s"
-                          .formatted(namespace, name, uid)));
+          .orElseThrow(() ->
+              new ApiException(
+                  ErrorKind.REFUSED,
+                  "the API server has no pod %s/%s with UID %s".formatted(namespace, name, uid)));
     } catch (KubernetesClientException e) {
       throw new ApiException(ErrorKind.REFUSED, Failures.describe(e), e);
     }
@@ -79,29 +77,25 @@ record PodSync(KubernetesClient client, CoreClient calls, PolicySource policies,
   private CompletableFuture<LocalEndpoint> relabelOrIsolate(
       LocalEndpoint endpoint, Metadata metadata) {
     return relabel(endpoint, metadata)
-        .exceptionallyComposeAsync(
-            refusal -> {
-              if (refusal instanceof ApiException e && e.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
-                return CompletableFuture.completedFuture(endpoint); // deleted meanwhile
-              }
-              policies.isolateOverflow();
-              return relabel(endpoint, PodMetadata.overflow(metadata))
-                  .thenCompose(
-                      _ ->
-                          CompletableFuture.failedFuture(
-                              new ApiException(
-                                  ErrorKind.REFUSED,
-                                  metadata.name() + ": " + refusal.getMessage())));
-            });
+        .exceptionallyComposeAsync(refusal -> {
+          if (refusal instanceof ApiException e && e.kind() == ErrorKind.NOT_FOUND_OR_FALSE) {
+            return CompletableFuture.completedFuture(endpoint); // deleted meanwhile
+          }
+          policies.isolateOverflow();
+          return relabel(endpoint, PodMetadata.overflow(metadata))
+              .thenCompose(_ ->
+                  CompletableFuture.failedFuture(
+                      new ApiException(
+                          ErrorKind.REFUSED, metadata.name() + ": " + refusal.getMessage())));
+        });
   }
 
   private CompletableFuture<LocalEndpoint> relabel(LocalEndpoint endpoint, Metadata metadata) {
     // The lowest stage leaves the endpoint in its present one.
-    return calls.ask(
-        reply ->
-            new HostInput.EndpointStep(
-                new EndpointRequest.Join(
-                    endpoint.owner(), metadata, endpoint.netns(), Stage.CREATED, reply)));
+    return calls.ask(reply ->
+        new HostInput.EndpointStep(
+            new EndpointRequest.Join(
+                endpoint.owner(), metadata, endpoint.netns(), Stage.CREATED, reply)));
   }
 
   private Optional<Metadata> fetch(String namespace, String name, String uid) {

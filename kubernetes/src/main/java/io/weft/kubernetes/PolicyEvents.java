@@ -53,10 +53,9 @@ final class PolicyEvents {
   void report(Map<String, String> failures, PolicyIndex policies) {
     long now = System.nanoTime();
     sent.entrySet()
-        .removeIf(
-            e ->
-                now - e.getValue().nanos() > REPEAT.toNanos()
-                    || !e.getValue().policy().equals(policies.byId().get(e.getKey())));
+        .removeIf(e ->
+            now - e.getValue().nanos() > REPEAT.toNanos()
+                || !e.getValue().policy().equals(policies.byId().get(e.getKey())));
     if (now - retryNanos < 0) {
       return;
     }

@@ -176,18 +176,14 @@ final class PolicySync {
   private boolean apply(String namespace, Policy policy) {
     Optional<String> refusal =
         PolicyCommands.defect(policy)
-            .or(
-                () ->
-                    hasRoom(policy)
-                        ? backend.submit(new PolicyCommands.ApplyPolicy(policy))
-                        : Optional.of("the registry is full"));
-    refusal.ifPresent(
-        cause ->
-            rejected
-                .computeIfAbsent(namespace, _ -> new TreeMap<>())
-                .put(
-                    PolicyTranslation.wholeId(policy),
-                    "on hosts outside Kubernetes only: " + cause));
+            .or(() ->
+                hasRoom(policy)
+                    ? backend.submit(new PolicyCommands.ApplyPolicy(policy))
+                    : Optional.of("the registry is full"));
+    refusal.ifPresent(cause ->
+        rejected
+            .computeIfAbsent(namespace, _ -> new TreeMap<>())
+            .put(PolicyTranslation.wholeId(policy), "on hosts outside Kubernetes only: " + cause));
     return refusal.isEmpty();
   }
 

@@ -256,10 +256,9 @@ record PolicyTranslation(String network) {
 
   private static Stream<Policy.Rule> split(Policy.Rule rule) {
     return chunks(rule.peers(), PEERS_PER_PART)
-        .flatMap(
-            peers ->
-                chunks(rule.portTexts(), RegistryLimits.MAX_RULE_PORTS)
-                    .map(ports -> Policy.Rule.parse(peers, ports)));
+        .flatMap(peers ->
+            chunks(rule.portTexts(), RegistryLimits.MAX_RULE_PORTS)
+                .map(ports -> Policy.Rule.parse(peers, ports)));
   }
 
   /** Splits a list into chunks. An empty list means "any", so it yields one empty chunk. */

@@ -73,12 +73,11 @@ final class TokenPublisher {
     long neededUntil = System.currentTimeMillis() + LIFETIME.toMillis() / 2;
     return token.caFingerprint().equals(state.identity().caFingerprint())
         && calls.registry(RegistryView::tokens).stream()
-            .anyMatch(
-                t ->
-                    t.id().equals(token.id())
-                        && t.grant().role() == role
-                        && !t.revoked()
-                        && t.usesLeft() > 0
-                        && t.expiresAtMillis() > neededUntil);
+            .anyMatch(t ->
+                t.id().equals(token.id())
+                    && t.grant().role() == role
+                    && !t.revoked()
+                    && t.usesLeft() > 0
+                    && t.expiresAtMillis() > neededUntil);
   }
 }

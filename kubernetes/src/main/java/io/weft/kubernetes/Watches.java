@@ -83,11 +83,10 @@ final class Watches implements AutoCloseable {
       Informable<T> resource, Runnable changed) {
     SharedIndexInformer<T> informer = resource.runnableInformer(0);
     informer.itemStore(new CompactStore<>());
-    informer.exceptionHandler(
-        (_, failure) -> {
-          lastFailure = Failures.describe(failure);
-          return true;
-        });
+    informer.exceptionHandler((_, failure) -> {
+      lastFailure = Failures.describe(failure);
+      return true;
+    });
     informer.addEventHandler(
         new ResourceEventHandler<T>() {
           @Override

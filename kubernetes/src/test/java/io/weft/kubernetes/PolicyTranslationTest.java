@@ -62,10 +62,9 @@ class PolicyTranslationTest {
                 + repeat("{to: [{ipBlock: {cidr: 10.%d.0.0/16}}]}", 40)
                 + "]}");
     assertThat(parts)
-        .allMatch(
-            part ->
-                PolicyCommands.defect(part).isEmpty()
-                    && translation.namespaceOf(part).equals(Optional.of("shop")));
+        .allMatch(part ->
+            PolicyCommands.defect(part).isEmpty()
+                && translation.namespaceOf(part).equals(Optional.of("shop")));
     assertThat(parts).map(Policy::id).doesNotHaveDuplicates();
     assertThat(parts.stream().flatMap(Policy::rules).flatMap(rule -> rule.ports().stream()))
         .hasSize(70);

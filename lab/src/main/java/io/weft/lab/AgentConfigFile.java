@@ -19,13 +19,14 @@ final class AgentConfigFile {
       settings.putIfAbsent("registry.quarantine", options.quarantine());
     }
     return """
-        # Written by 'weft lab up'.
-        cluster: %s
-        name: host%d
-        dataDir: %s
-        socket: %s
-        driver: %s
-        %s"""
+    # Written by 'weft lab up'.
+    cluster: %s
+    name: host%d
+    dataDir: %s
+    socket: %s
+    driver: %s
+    %s\
+    """
         .formatted(
             "lab-" + options.name(),
             host,
@@ -33,9 +34,8 @@ final class AgentConfigFile {
             folder.socket(host),
             driver,
             settings.entrySet().stream()
-                .map(
-                    setting ->
-                        setting.getKey() + ": '" + setting.getValue().replace("'", "''") + "'\n")
+                .map(setting ->
+                    setting.getKey() + ": '" + setting.getValue().replace("'", "''") + "'\n")
                 .collect(Collectors.joining()));
   }
 }

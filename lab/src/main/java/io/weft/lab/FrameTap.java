@@ -74,10 +74,9 @@ public final class FrameTap implements AutoCloseable {
     this.sink = sink;
     int networkOrder = Short.reverseBytes(ETH_P_ALL) & 0xffff;
     fd =
-        namespace.call(
-            () ->
-                Sockets.socket(
-                    Sockets.AF_PACKET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, networkOrder));
+        namespace.call(() ->
+            Sockets.socket(
+                Sockets.AF_PACKET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, networkOrder));
     MemorySegment size = arena.allocate(JAVA_INT);
     size.set(JAVA_INT, 0, BUFFER_BYTES);
     // A user namespace cannot exceed rmem_max.

@@ -33,19 +33,18 @@ final class LabHosts {
   }
 
   private LabView end(int signal, int... hosts) throws IOException {
-    return store.update(
-        state -> {
-          List<ProcessRef> agents =
-              Arrays.stream(hosts)
-                  .mapToObj(host -> state.host(host).agent())
-                  .filter(Objects::nonNull)
-                  .toList();
-          agents.forEach(agent -> agent.signal(signal));
-          // A stopped process handles the signal only after SIGCONT.
-          agents.forEach(agent -> agent.signal(ProcessRef.SIGCONT));
-          agents.forEach(LabAgents::awaitGone);
-          return state;
-        });
+    return store.update(state -> {
+      List<ProcessRef> agents =
+          Arrays.stream(hosts)
+              .mapToObj(host -> state.host(host).agent())
+              .filter(Objects::nonNull)
+              .toList();
+      agents.forEach(agent -> agent.signal(signal));
+      // A stopped process handles the signal only after SIGCONT.
+      agents.forEach(agent -> agent.signal(ProcessRef.SIGCONT));
+      agents.forEach(LabAgents::awaitGone);
+      return state;
+    });
   }
 
   LabView cutPower(int... hosts) throws IOException {
@@ -54,37 +53,35 @@ final class LabHosts {
       disk.thaw(); // a process blocked on a frozen disk cannot exit
     }
     kill(hosts);
-    return store.update(
-        state -> {
-          for (int host : hosts) {
-            new SnapshotFile(folder.socket(host)).delete();
-            try (NetworkNamespace namespace = state.host(host).namespace().open()) {
-              namespace.call(EncryptorProcess::all).forEach(EncryptorProcess::end);
-            }
-          }
-          for (LabDisk disk : disks) {
-            disk.cutPower();
-          }
-          return state;
-        });
+    return store.update(state -> {
+      for (int host : hosts) {
+        new SnapshotFile(folder.socket(host)).delete();
+        try (NetworkNamespace namespace = state.host(host).namespace().open()) {
+          namespace.call(EncryptorProcess::all).forEach(EncryptorProcess::end);
+        }
+      }
+      for (LabDisk disk : disks) {
+        disk.cutPower();
+      }
+      return state;
+    });
   }
 
   LabView stall(int millis, int... hosts) throws IOException {
     List<LabDisk> disks = disks(hosts);
-    return store.update(
-        state -> {
-          try {
-            for (LabDisk disk : disks) {
-              disk.freeze();
-            }
-            LabProcesses.pause(millis);
-          } finally {
-            for (LabDisk disk : disks) {
-              disk.thaw();
-            }
-          }
-          return state;
-        });
+    return store.update(state -> {
+      try {
+        for (LabDisk disk : disks) {
+          disk.freeze();
+        }
+        LabProcesses.pause(millis);
+      } finally {
+        for (LabDisk disk : disks) {
+          disk.thaw();
+        }
+      }
+      return state;
+    });
   }
 
   private List<LabDisk> disks(int... hosts) {
@@ -106,35 +103,33 @@ final class LabHosts {
   }
 
   private LabView signal(int[] hosts, int signal) throws IOException {
-    return store.update(
-        state -> {
-          Arrays.stream(hosts)
-              .mapToObj(host -> state.runningAgent(host))
-              .toList()
-              .forEach(agent -> agent.signal(signal));
-          return state;
-        });
+    return store.update(state -> {
+      Arrays.stream(hosts)
+          .mapToObj(host -> state.runningAgent(host))
+          .toList()
+          .forEach(agent -> agent.signal(signal));
+      return state;
+    });
   }
 
   LabView start(int... hosts) throws IOException {
-    return store.update(
-        state -> {
-          List<LabState.Host> started = new ArrayList<>();
-          for (int host : hosts) {
-            if (!isRunning(state, host)) {
-              started.add(state.host(host));
-            }
-          }
-          LabState next = state;
-          for (int i = 0; i < started.size(); i++) {
-            LabState.Host host = started.get(i);
-            started.set(i, host.withAgent(LabAgents.start(folder, host, program)));
-            next = next.with(started.get(i));
-            folder.write(next);
-          }
-          started.forEach(host -> LabAgents.awaitAnswer(folder, host));
-          return next;
-        });
+    return store.update(state -> {
+      List<LabState.Host> started = new ArrayList<>();
+      for (int host : hosts) {
+        if (!isRunning(state, host)) {
+          started.add(state.host(host));
+        }
+      }
+      LabState next = state;
+      for (int i = 0; i < started.size(); i++) {
+        LabState.Host host = started.get(i);
+        started.set(i, host.withAgent(LabAgents.start(folder, host, program)));
+        next = next.with(started.get(i));
+        folder.write(next);
+      }
+      started.forEach(host -> LabAgents.awaitAnswer(folder, host));
+      return next;
+    });
   }
 
   private static boolean isRunning(LabState state, int host) {
@@ -154,33 +149,31 @@ final class LabHosts {
   }
 
   LabView clock(long millis, int... hosts) throws IOException {
-    return store.update(
-        state -> {
-          for (int number : hosts) {
-            LabClock clock = folder.clock(state.host(number).host());
-            if (!clock.exists()) {
-              throw new ApiException(
-                  ErrorKind.REFUSED,
-                  "the agents of this lab share the machine's clock: create the lab with --clocks");
-            }
-            clock.set(millis);
-          }
-          return state;
-        });
+    return store.update(state -> {
+      for (int number : hosts) {
+        LabClock clock = folder.clock(state.host(number).host());
+        if (!clock.exists()) {
+          throw new ApiException(
+              ErrorKind.REFUSED,
+              "the agents of this lab share the machine's clock: create the lab with --clocks");
+        }
+        clock.set(millis);
+      }
+      return state;
+    });
   }
 
   LabView rejoin(int... hosts) throws IOException {
-    return store.update(
-        state -> {
-          LabSetup setup = new LabSetup(folder, program);
-          LabState next = state;
-          for (int number : hosts) {
-            LabState.Host started = setup.rejoin(next, number);
-            next = next.with(started);
-            folder.write(next);
-            LabAgents.awaitAnswer(folder, started);
-          }
-          return next;
-        });
+    return store.update(state -> {
+      LabSetup setup = new LabSetup(folder, program);
+      LabState next = state;
+      for (int number : hosts) {
+        LabState.Host started = setup.rejoin(next, number);
+        next = next.with(started);
+        folder.write(next);
+        LabAgents.awaitAnswer(folder, started);
+      }
+      return next;
+    });
   }
 }

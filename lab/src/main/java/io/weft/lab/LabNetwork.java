@@ -64,21 +64,19 @@ public final class LabNetwork {
       String device,
       InetAddress from,
       InetAddress to) {
-    wire.run(
-        () -> {
-          try (RouteMessages messages = new RouteMessages()) {
-            messages.removeOnLink(from, device);
-            messages.routeOnLink(to, device);
-          }
-        });
-    hostNamespace.run(
-        () -> {
-          try (RouteMessages messages = new RouteMessages()) {
-            messages.addAddress(
-                HOST_DEVICE, to); // first, because removing the last address deletes the routes
-            messages.removeAddress(HOST_DEVICE, from);
-          }
-        });
+    wire.run(() -> {
+      try (RouteMessages messages = new RouteMessages()) {
+        messages.removeOnLink(from, device);
+        messages.routeOnLink(to, device);
+      }
+    });
+    hostNamespace.run(() -> {
+      try (RouteMessages messages = new RouteMessages()) {
+        messages.addAddress(
+            HOST_DEVICE, to); // first, because removing the last address deletes the routes
+        messages.removeAddress(HOST_DEVICE, from);
+      }
+    });
   }
 
   /** The IPv6 underlay address of a host. */
@@ -88,15 +86,14 @@ public final class LabNetwork {
 
   /** Makes a fresh namespace into the router. */
   public static void prepareWire(NetworkNamespace wire) {
-    wire.run(
-        () -> {
-          sysctl("net/ipv4/ip_forward", "1");
-          sysctl("net/ipv6/conf/all/forwarding", "1");
-          sysctl("net/ipv6/conf/default/accept_dad", "0");
-          try (RouteMessages messages = new RouteMessages()) {
-            messages.setUp("lo");
-          }
-        });
+    wire.run(() -> {
+      sysctl("net/ipv4/ip_forward", "1");
+      sysctl("net/ipv6/conf/all/forwarding", "1");
+      sysctl("net/ipv6/conf/default/accept_dad", "0");
+      try (RouteMessages messages = new RouteMessages()) {
+        messages.setUp("lo");
+      }
+    });
   }
 
   /** Connects a fresh namespace to the router as that host, by IPv4 and IPv6. */
@@ -130,32 +127,29 @@ public final class LabNetwork {
       List<InetAddress> own,
       int mtu) {
     hostNamespace.run(() -> sysctl("net/ipv6/conf/default/accept_dad", "0"));
-    wire.run(
-        () -> {
-          try (RouteMessages messages = new RouteMessages()) {
-            messages.createVeth(wireDevice, HOST_DEVICE, hostNamespace.fd(), mtu);
-            routers.forEach(router -> messages.addAddress(wireDevice, router));
-            messages.setUp(wireDevice);
-          }
-        });
-    hostNamespace.run(
-        () -> {
-          try (RouteMessages messages = new RouteMessages()) {
-            messages.setUp("lo");
-            own.forEach(address -> messages.addAddress(HOST_DEVICE, address));
-            messages.setUp(HOST_DEVICE);
-            for (InetAddress router : routers) {
-              messages.routeOnLink(router, HOST_DEVICE);
-              messages.routeDefault(router, HOST_DEVICE);
-            }
-          }
-        });
-    wire.run(
-        () -> {
-          try (RouteMessages messages = new RouteMessages()) {
-            own.forEach(address -> messages.routeOnLink(address, wireDevice));
-          }
-        });
+    wire.run(() -> {
+      try (RouteMessages messages = new RouteMessages()) {
+        messages.createVeth(wireDevice, HOST_DEVICE, hostNamespace.fd(), mtu);
+        routers.forEach(router -> messages.addAddress(wireDevice, router));
+        messages.setUp(wireDevice);
+      }
+    });
+    hostNamespace.run(() -> {
+      try (RouteMessages messages = new RouteMessages()) {
+        messages.setUp("lo");
+        own.forEach(address -> messages.addAddress(HOST_DEVICE, address));
+        messages.setUp(HOST_DEVICE);
+        for (InetAddress router : routers) {
+          messages.routeOnLink(router, HOST_DEVICE);
+          messages.routeDefault(router, HOST_DEVICE);
+        }
+      }
+    });
+    wire.run(() -> {
+      try (RouteMessages messages = new RouteMessages()) {
+        own.forEach(address -> messages.routeOnLink(address, wireDevice));
+      }
+    });
   }
 
   /**
@@ -173,23 +167,20 @@ public final class LabNetwork {
   }
 
   static void setFaults(NetworkNamespace wire, RouterFaults faults, @Nullable WireProtocol only) {
-    wire.run(
-        () -> {
-          SortedSet<WireRules.Cut> deviceCuts = new TreeSet<>();
-          for (Direction cut : faults.local()) {
-            deviceCuts.add(new WireRules.Cut(device(cut.from()), device(cut.to())));
-          }
-          SortedMap<Integer, Integer> loss = new TreeMap<>();
-          faults
-              .lossPercent()
-              .forEach(
-                  (host, percent) ->
-                      loss.put(
-                          device(host), (int) Math.round(percent * WireRules.LOSS_SCALE / 100)));
-          TableChange rules = WireRules.replace(deviceCuts, only, loss);
-          faults.remote().forEach(cut -> WireRules.add(rules, cut, device(cut.host()), only));
-          rules.commit();
-        });
+    wire.run(() -> {
+      SortedSet<WireRules.Cut> deviceCuts = new TreeSet<>();
+      for (Direction cut : faults.local()) {
+        deviceCuts.add(new WireRules.Cut(device(cut.from()), device(cut.to())));
+      }
+      SortedMap<Integer, Integer> loss = new TreeMap<>();
+      faults
+          .lossPercent()
+          .forEach((host, percent) ->
+              loss.put(device(host), (int) Math.round(percent * WireRules.LOSS_SCALE / 100)));
+      TableChange rules = WireRules.replace(deviceCuts, only, loss);
+      faults.remote().forEach(cut -> WireRules.add(rules, cut, device(cut.host()), only));
+      rules.commit();
+    });
   }
 
   /** Whether these devices get copies of packets, or share the sender's pages (faster). */

@@ -44,11 +44,9 @@ final class LabProcesses {
     builder.redirectErrorStream(true);
     Process process = callIn(namespace, builder::start);
     return ProcessRef.of(process.pid())
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.REFUSED,
-                    "the process " + command.getFirst() + " exited immediately"));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.REFUSED, "the process " + command.getFirst() + " exited immediately"));
   }
 
   /** Runs a task in a namespace, which the processes that it starts inherit. */

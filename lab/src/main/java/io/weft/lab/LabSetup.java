@@ -58,19 +58,17 @@ record LabSetup(LabDirectory folder, AgentProgram program) {
   private static LabState.Host otherMember(LabState state, int number) {
     return state.hosts().stream()
         .filter(host -> host.host() != number && state.nat(host.host()).isEmpty())
-        .filter(
-            host ->
-                host.agent() != null && host.agent().condition() == ProcessRef.Condition.RUNNING)
+        .filter(host ->
+            host.agent() != null && host.agent().condition() == ProcessRef.Condition.RUNNING)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    "no other agent is running"
-                        + (state.nats().isEmpty() ? "" : " outside a NAT")
-                        + ", so host "
-                        + number
-                        + " would be unable to rejoin"));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                "no other agent is running"
+                    + (state.nats().isEmpty() ? "" : " outside a NAT")
+                    + ", so host "
+                    + number
+                    + " would be unable to rejoin"));
   }
 
   /** Runs a command to completion in a host's namespace. */

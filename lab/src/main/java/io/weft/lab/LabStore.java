@@ -32,15 +32,14 @@ final class LabStore {
     LabState state =
         folder
             .read()
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.NOT_FOUND_OR_FALSE,
-                        "lab "
-                            + folder.name()
-                            + " is not up: create it with 'weft lab up"
-                            + nameFlag()
-                            + "'"));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.NOT_FOUND_OR_FALSE,
+                    "lab "
+                        + folder.name()
+                        + " is not up: create it with 'weft lab up"
+                        + nameFlag()
+                        + "'"));
     if (!state.complete()) {
       throw incomplete();
     }

@@ -34,12 +34,11 @@ public record LabTopology(List<NatOptions> nats, Map<Integer, SortedMap<String, 
     LabOptions.checkHostCount(hosts);
     Map<Integer, SortedMap<String, String>> byHost = assignments("--set", settings, hosts);
     assignments("--label", labels, hosts)
-        .forEach(
-            (host, pairs) -> {
-              SortedMap<String, String> own = byHost.computeIfAbsent(host, _ -> new TreeMap<>());
-              pairs.forEach(
-                  (key, value) -> own.merge("labels", key + "=" + value, (a, b) -> a + "," + b));
-            });
+        .forEach((host, pairs) -> {
+          SortedMap<String, String> own = byHost.computeIfAbsent(host, _ -> new TreeMap<>());
+          pairs.forEach(
+              (key, value) -> own.merge("labels", key + "=" + value, (a, b) -> a + "," + b));
+        });
     LabTopology topology =
         new LabTopology(nats.stream().map(nat -> NatOptions.parse(nat, hosts)).toList(), byHost);
     topology.checkNats(hosts);

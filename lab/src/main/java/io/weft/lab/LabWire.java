@@ -28,9 +28,8 @@ final class LabWire {
   }
 
   LabView partition(Partition partition) throws IOException {
-    return faults(
-        state ->
-            state.withCuts(List.copyOf(partition.cuts(state.hosts().size())), partition.only()));
+    return faults(state ->
+        state.withCuts(List.copyOf(partition.cuts(state.hosts().size())), partition.only()));
   }
 
   LabView heal() throws IOException {
@@ -41,16 +40,15 @@ final class LabWire {
     if (!(percent >= 0 && percent <= 100)) {
       throw new ApiException(ErrorKind.USAGE, "loss must be 0% to 100%, not " + percent + "%");
     }
-    return faults(
-        state -> {
-          SortedMap<Integer, Double> loss = new TreeMap<>(state.lossPercent());
-          if (percent == 0) {
-            loss.remove(state.host(host).host());
-          } else {
-            loss.put(state.host(host).host(), percent);
-          }
-          return state.withLoss(loss);
-        });
+    return faults(state -> {
+      SortedMap<Integer, Double> loss = new TreeMap<>(state.lossPercent());
+      if (percent == 0) {
+        loss.remove(state.host(host).host());
+      } else {
+        loss.put(state.host(host).host(), percent);
+      }
+      return state.withLoss(loss);
+    });
   }
 
   private LabView faults(UnaryOperator<LabState> change) throws IOException {
@@ -59,21 +57,20 @@ final class LabWire {
 
   private static LabState applyFaults(LabState state) {
     RouterFaults.of(state)
-        .forEach(
-            (router, faults) -> {
-              try (NetworkNamespace namespace = router.open()) {
-                LabNetwork.setFaults(namespace, faults, state.cutOnly());
-              } catch (LibcException e) {
-                if (LabNetwork.isUnsupported(e)) {
-                  throw new ApiException(
-                      ErrorKind.REFUSED,
-                      "this kernel has no nf_tables (inet, numgen), which partitions and loss need: "
-                          + e.getMessage(),
-                      e);
-                }
-                throw e;
-              }
-            });
+        .forEach((router, faults) -> {
+          try (NetworkNamespace namespace = router.open()) {
+            LabNetwork.setFaults(namespace, faults, state.cutOnly());
+          } catch (LibcException e) {
+            if (LabNetwork.isUnsupported(e)) {
+              throw new ApiException(
+                  ErrorKind.REFUSED,
+                  "this kernel has no nf_tables (inet, numgen), which partitions and loss need: "
+                      + e.getMessage(),
+                  e);
+            }
+            throw e;
+          }
+        });
     return state;
   }
 
@@ -103,14 +100,13 @@ final class LabWire {
           LabState.Nat nat =
               state
                   .nat(number)
-                  .orElseThrow(
-                      () ->
-                          new ApiException(
-                              ErrorKind.USAGE,
-                              "host "
-                                  + number
-                                  + " is not behind a NAT: create the lab with --nat "
-                                  + number));
+                  .orElseThrow(() ->
+                      new ApiException(
+                          ErrorKind.USAGE,
+                          "host "
+                              + number
+                              + " is not behind a NAT: create the lab with --nat "
+                              + number));
           String address =
               nextAddress(
                   store.wire(state),
@@ -123,16 +119,15 @@ final class LabWire {
 
   private LabView readdress(int[] hosts, BiFunction<LabState, Integer, LabState> change)
       throws IOException {
-    return store.update(
-        state -> {
-          LabState next = state;
-          for (int host : hosts) {
-            next = change.apply(next, host);
-            folder.write(next);
-          }
-          // A NAT's cuts match public addresses.
-          return next.nats().isEmpty() ? next : applyFaults(next);
-        });
+    return store.update(state -> {
+      LabState next = state;
+      for (int host : hosts) {
+        next = change.apply(next, host);
+        folder.write(next);
+      }
+      // A NAT's cuts match public addresses.
+      return next.nats().isEmpty() ? next : applyFaults(next);
+    });
   }
 
   private static String nextAddress(
@@ -158,12 +153,11 @@ final class LabWire {
       }
       List<String> devices =
           state.hosts().stream()
-              .map(
-                  host ->
-                      state
-                          .nat(host.host())
-                          .map(nat -> NatRouter.wireDevice(nat.options()))
-                          .orElse(LabNetwork.wireDevice(host.host())))
+              .map(host ->
+                  state
+                      .nat(host.host())
+                      .map(nat -> NatRouter.wireDevice(nat.options()))
+                      .orElse(LabNetwork.wireDevice(host.host())))
               .toList();
       LabNetwork.setCopying(wire, devices, true);
       try {

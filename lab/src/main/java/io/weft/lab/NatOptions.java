@@ -52,10 +52,9 @@ public record NatOptions(
     return Durations.millis(text)
         .filter(millis -> millis >= 1000 && millis <= MAX_TIMEOUT_MILLIS)
         .map(millis -> (int) (millis / 1000))
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.USAGE, "a NAT's timeout must be 1s to 1h, not '" + text + "'"));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.USAGE, "a NAT's timeout must be 1s to 1h, not '" + text + "'"));
   }
 
   /** The argument of {@code --nat} that gives these options. */

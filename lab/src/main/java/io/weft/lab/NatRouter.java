@@ -58,13 +58,12 @@ final class NatRouter {
 
   private static void translate(NetworkNamespace router, NatOptions nat) {
     LabNetwork.prepareWire(router);
-    router.run(
-        () -> {
-          rules(nat, RouteMessages.index(LabNetwork.HOST_DEVICE)).commit();
-          for (String timeout : List.of("udp_timeout", "udp_timeout_stream")) {
-            LabNetwork.sysctl("net/netfilter/nf_conntrack_" + timeout, "" + nat.timeoutSeconds());
-          }
-        });
+    router.run(() -> {
+      rules(nat, RouteMessages.index(LabNetwork.HOST_DEVICE)).commit();
+      for (String timeout : List.of("udp_timeout", "udp_timeout_stream")) {
+        LabNetwork.sysctl("net/netfilter/nf_conntrack_" + timeout, "" + nat.timeoutSeconds());
+      }
+    });
   }
 
   private static TableChange rules(NatOptions nat, int uplink) {

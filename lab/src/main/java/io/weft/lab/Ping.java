@@ -38,10 +38,8 @@ public final class Ping implements AutoCloseable {
   /** Opens a raw socket in that namespace; it stays there whichever thread uses it. */
   public Ping(NetworkNamespace namespace) {
     fd =
-        namespace.call(
-            () ->
-                Sockets.socket(
-                    Sockets.AF_INET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, IPPROTO_ICMP));
+        namespace.call(() ->
+            Sockets.socket(Sockets.AF_INET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, IPPROTO_ICMP));
   }
 
   /** Pings once, and returns the round trip in milliseconds; empty on timeout. */

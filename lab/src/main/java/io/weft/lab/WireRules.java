@@ -46,11 +46,10 @@ final class WireRules {
           .through(cuts.stream().map(cut -> new int[] {cut.fromDevice(), cut.toDevice()}).toList())
           .drop();
     }
-    lossByDevice.forEach(
-        (device, share) -> {
-          change.rule(CHAIN).inBy(device).byChance(share, LOSS_SCALE).drop();
-          change.rule(CHAIN).outBy(device).byChance(share, LOSS_SCALE).drop();
-        });
+    lossByDevice.forEach((device, share) -> {
+      change.rule(CHAIN).inBy(device).byChance(share, LOSS_SCALE).drop();
+      change.rule(CHAIN).outBy(device).byChance(share, LOSS_SCALE).drop();
+    });
     return change;
   }
 

@@ -118,12 +118,11 @@ final class LabNetworkTest {
     try (DatagramSocket socket =
         hosts
             .get(from - 1)
-            .call(
-                () -> {
-                  DatagramSocket made = new DatagramSocket();
-                  made.connect(LabNetwork.address(to), 9);
-                  return made;
-                })) {
+            .call(() -> {
+              DatagramSocket made = new DatagramSocket();
+              made.connect(LabNetwork.address(to), 9);
+              return made;
+            })) {
       socket.setSoTimeout(100);
       for (int tries = 0; tries < TRIES; tries++) {
         try {
@@ -177,26 +176,24 @@ final class LabNetworkTest {
   @Test
   void aPingThatIsAnsweredLateIsNotLost() throws Exception {
     InetAddress late = InetAddress.getByName("10.99.0.77");
-    wire.call(
-        () -> {
-          try (RouteMessages messages = new RouteMessages()) {
-            messages.routeOnLink(late, "h2");
-          }
-          // The router keeps what it has for a neighbour that does not answer yet.
-          Path solicitations = Path.of("/proc/sys/net/ipv4/neigh/h2/mcast_solicit");
-          return Files.writeString(solicitations, "60");
-        });
+    wire.call(() -> {
+      try (RouteMessages messages = new RouteMessages()) {
+        messages.routeOnLink(late, "h2");
+      }
+      // The router keeps what it has for a neighbour that does not answer yet.
+      Path solicitations = Path.of("/proc/sys/net/ipv4/neigh/h2/mcast_solicit");
+      return Files.writeString(solicitations, "60");
+    });
     try (PingLoop loop = new PingLoop(hosts.getFirst(), late)) {
       awaitFirstEcho();
       Thread.sleep(1200);
       hosts
           .get(1)
-          .run(
-              () -> {
-                try (RouteMessages messages = new RouteMessages()) {
-                  messages.addAddress(LabNetwork.HOST_DEVICE, late);
-                }
-              });
+          .run(() -> {
+            try (RouteMessages messages = new RouteMessages()) {
+              messages.addAddress(LabNetwork.HOST_DEVICE, late);
+            }
+          });
       PingLoop.Tally tally = loop.end();
       assertThat(tally.lost()).isZero();
       assertThat(tally.sent()).isGreaterThan(1);

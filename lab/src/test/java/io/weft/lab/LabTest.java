@@ -144,12 +144,11 @@ final class LabTest {
 
   @Test
   void aLabWhoseAgentDoesNotComeUpIsRemovedAndSaysWhy() {
-    assertThatThrownBy(
-            () ->
-                lab.up(
-                    new LabOptions("t1", 2, "kernel", MTU),
-                    (name, detail) -> progress.add(name),
-                    false))
+    assertThatThrownBy(() ->
+            lab.up(
+                new LabOptions("t1", 2, "kernel", MTU),
+                (name, detail) -> progress.add(name),
+                false))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("this kernel has no ESP");
     assertThat(root.resolve("labs")).doesNotExist();

@@ -72,12 +72,11 @@ class VocabularyTest {
             .toList();
     List<String> found = new ArrayList<>();
     for (String text : texts) {
-      REPLACEMENTS.forEach(
-          (term, replacement) -> {
-            if (term.matcher(text).find()) {
-              found.add(text + " should say: " + replacement);
-            }
-          });
+      REPLACEMENTS.forEach((term, replacement) -> {
+        if (term.matcher(text).find()) {
+          found.add(text + " should say: " + replacement);
+        }
+      });
     }
     return found;
   }

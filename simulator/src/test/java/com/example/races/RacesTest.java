@@ -60,31 +60,30 @@ class RacesTest {
     Simulation.members(3)
         .seeds(seedCount)
         .reports(reports)
-        .run(
-            cluster -> {
-              var nodes = cluster.deploy(host -> host.membership().start());
-              cluster.advance(ofSeconds(2));
-              for (int round = 0; round < 10; round++) {
-                BooleanSupplier seat = seats.get();
-                int[] sold = {0};
-                String name = "book" + round;
-                nodes
-                    .on(1)
-                    .handle(
-                        name,
-                        _ -> {
-                          if (seat.getAsBoolean()) {
-                            sold[0]++;
-                          }
-                          return completedFuture(new byte[0]);
-                        });
-                for (int buyer = 2; buyer <= 3; buyer++) {
-                  nodes.on(buyer).request(nodes.on(1).self().id(), name, new byte[0], ofSeconds(1));
-                }
-                cluster.advance(ofMillis(100));
-                assertThat(sold[0]).as("tickets").isOne();
-              }
-            });
+        .run(cluster -> {
+          var nodes = cluster.deploy(host -> host.membership().start());
+          cluster.advance(ofSeconds(2));
+          for (int round = 0; round < 10; round++) {
+            BooleanSupplier seat = seats.get();
+            int[] sold = {0};
+            String name = "book" + round;
+            nodes
+                .on(1)
+                .handle(
+                    name,
+                    _ -> {
+                      if (seat.getAsBoolean()) {
+                        sold[0]++;
+                      }
+                      return completedFuture(new byte[0]);
+                    });
+            for (int buyer = 2; buyer <= 3; buyer++) {
+              nodes.on(buyer).request(nodes.on(1).self().id(), name, new byte[0], ofSeconds(1));
+            }
+            cluster.advance(ofMillis(100));
+            assertThat(sold[0]).as("tickets").isOne();
+          }
+        });
   }
 
   private void oversells(Supplier<BooleanSupplier> seats) {
@@ -94,33 +93,30 @@ class RacesTest {
 
   @Test
   void aCheckAndAnActOnAConcurrentMapRace() {
-    oversells(
-        () -> {
-          Map<String, Long> seats = new ConcurrentHashMap<>();
-          return () -> !seats.containsKey("a") && (seats.put("a", 1L) == null || !seats.isEmpty());
-        });
+    oversells(() -> {
+      Map<String, Long> seats = new ConcurrentHashMap<>();
+      return () -> !seats.containsKey("a") && (seats.put("a", 1L) == null || !seats.isEmpty());
+    });
   }
 
   @Test
   void aCheckAndAnActOnAnAtomicRace() {
-    oversells(
-        () -> {
-          AtomicBoolean taken = new AtomicBoolean();
-          return () -> {
-            boolean free = !taken.get();
-            taken.set(true);
-            return free;
-          };
-        });
+    oversells(() -> {
+      AtomicBoolean taken = new AtomicBoolean();
+      return () -> {
+        boolean free = !taken.get();
+        taken.set(true);
+        return free;
+      };
+    });
   }
 
   @Test
   void twoSynchronizedCallsAndAVolatileFieldRace() {
-    oversells(
-        () -> {
-          Seat seat = new Seat();
-          return () -> !seat.isTaken() && seat.take();
-        });
+    oversells(() -> {
+      Seat seat = new Seat();
+      return () -> !seat.isTaken() && seat.take();
+    });
     oversells(() -> new Seat()::takeWithoutLock);
   }
 
@@ -140,23 +136,21 @@ class RacesTest {
 
   @Test
   void locksTakenInOppositeOrdersDeadlock() {
-    assertThatThrownBy(
-            () ->
-                Simulation.members(1)
-                    .seeds(20)
-                    .reports(reports)
-                    .run(
-                        cluster -> {
-                          Lock a = new ReentrantLock();
-                          Lock b = new ReentrantLock();
-                          var pool = cluster.deploy(_ -> Executors.newFixedThreadPool(2)).on(1);
-                          for (int i = 0; i < 10; i++) {
-                            pool.execute(() -> locked(a, () -> locked(b, () -> {})));
-                            pool.execute(() -> locked(b, () -> locked(a, () -> {})));
-                            cluster.advance(ofMillis(10));
-                          }
-                          cluster.advance(ofSeconds(1));
-                        }))
+    assertThatThrownBy(() ->
+            Simulation.members(1)
+                .seeds(20)
+                .reports(reports)
+                .run(cluster -> {
+                  Lock a = new ReentrantLock();
+                  Lock b = new ReentrantLock();
+                  var pool = cluster.deploy(_ -> Executors.newFixedThreadPool(2)).on(1);
+                  for (int i = 0; i < 10; i++) {
+                    pool.execute(() -> locked(a, () -> locked(b, () -> {})));
+                    pool.execute(() -> locked(b, () -> locked(a, () -> {})));
+                    cluster.advance(ofMillis(10));
+                  }
+                  cluster.advance(ofSeconds(1));
+                }))
         .hasMessageContainingAll("deadlock", "RacesTest.java:");
   }
 
@@ -178,22 +172,19 @@ class RacesTest {
     Simulation.members(3)
         .seeds(Tries.of(4))
         .reports(reports)
-        .run(
-            cluster -> {
-              Bank external = new Bank();
-              cluster.deploy(
-                  host -> {
-                    external.transfer();
-                    return host.scheduler()
-                        .scheduleAtFixedRate(external::transfer, 0, 50, MILLISECONDS);
-                  });
-              cluster.always("money is conserved", () -> external.total() == 0);
-              cluster.randomFaults(ofSeconds(10), Fault.CRASH, Fault.PAUSE);
-              for (int i = 0; i < 200; i++) {
-                cluster.advance(ofMillis(51));
-                assertThat(external.total()).isZero();
-              }
-            });
+        .run(cluster -> {
+          Bank external = new Bank();
+          cluster.deploy(host -> {
+            external.transfer();
+            return host.scheduler().scheduleAtFixedRate(external::transfer, 0, 50, MILLISECONDS);
+          });
+          cluster.always("money is conserved", () -> external.total() == 0);
+          cluster.randomFaults(ofSeconds(10), Fault.CRASH, Fault.PAUSE);
+          for (int i = 0; i < 200; i++) {
+            cluster.advance(ofMillis(51));
+            assertThat(external.total()).isZero();
+          }
+        });
   }
 
   private static class Flag {
@@ -218,20 +209,19 @@ class RacesTest {
     Simulation.members(1)
         .seeds(Tries.of(4))
         .reports(reports)
-        .run(
-            cluster -> {
-              Bank bank = new Bank();
-              cluster.deploy(
-                  host -> host.scheduler().scheduleAtFixedRate(bank::transfer, 0, 1, MILLISECONDS));
-              List<Integer> totals = new ArrayList<>();
-              for (int i = 0; i < 100; i++) {
-                new CompletableFuture<>()
-                    .orTimeout(i * 1_000L + 20, MICROSECONDS)
-                    .whenComplete((_, _) -> totals.add(bank.total()));
-              }
-              cluster.advance(ofMillis(200));
-              assertThat(totals).hasSize(100).containsOnly(0);
-            });
+        .run(cluster -> {
+          Bank bank = new Bank();
+          cluster.deploy(
+              host -> host.scheduler().scheduleAtFixedRate(bank::transfer, 0, 1, MILLISECONDS));
+          List<Integer> totals = new ArrayList<>();
+          for (int i = 0; i < 100; i++) {
+            new CompletableFuture<>()
+                .orTimeout(i * 1_000L + 20, MICROSECONDS)
+                .whenComplete((_, _) -> totals.add(bank.total()));
+          }
+          cluster.advance(ofMillis(200));
+          assertThat(totals).hasSize(100).containsOnly(0);
+        });
   }
 
   @Test
@@ -239,23 +229,21 @@ class RacesTest {
     Simulation.members(3)
         .seeds(Tries.of(4))
         .reports(reports)
-        .run(
-            cluster -> {
-              var database = Executors.newSingleThreadExecutor();
-              var inside = new AtomicInteger();
-              List<Integer> seen = new ArrayList<>();
-              Runnable query =
-                  () -> {
-                    seen.add(inside.incrementAndGet());
-                    inside.decrementAndGet();
-                  };
-              cluster.deploy(
-                  host ->
-                      host.scheduler()
-                          .scheduleAtFixedRate(() -> database.execute(query), 0, 10, MILLISECONDS));
-              cluster.advance(ofSeconds(1));
-              database.shutdown();
-              assertThat(seen).containsOnly(1);
-            });
+        .run(cluster -> {
+          var database = Executors.newSingleThreadExecutor();
+          var inside = new AtomicInteger();
+          List<Integer> seen = new ArrayList<>();
+          Runnable query =
+              () -> {
+                seen.add(inside.incrementAndGet());
+                inside.decrementAndGet();
+              };
+          cluster.deploy(host ->
+              host.scheduler()
+                  .scheduleAtFixedRate(() -> database.execute(query), 0, 10, MILLISECONDS));
+          cluster.advance(ofSeconds(1));
+          database.shutdown();
+          assertThat(seen).containsOnly(1);
+        });
   }
 }

@@ -44,15 +44,13 @@ class SwitchReplayTest {
     public String get() {
       Simulation.members(1)
           .seeds(8)
-          .run(
-              cluster -> {
-                cluster.deploy(
-                    host -> {
-                      "abc".chars().forEach(name -> new Thread(() -> walk((char) name)).start());
-                      return host;
-                    });
-                cluster.advance(ofSeconds(1));
-              });
+          .run(cluster -> {
+            cluster.deploy(host -> {
+              "abc".chars().forEach(name -> new Thread(() -> walk((char) name)).start());
+              return host;
+            });
+            cluster.advance(ofSeconds(1));
+          });
       return order.toString();
     }
 

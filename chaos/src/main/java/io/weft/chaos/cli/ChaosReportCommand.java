@@ -97,13 +97,8 @@ final class ChaosReportCommand implements Callable<Integer> {
       result
           .verdict()
           .violations()
-          .forEach(
-              v ->
-                  text.append("  ")
-                      .append(v.invariant())
-                      .append(": ")
-                      .append(v.detail())
-                      .append('\n'));
+          .forEach(v ->
+              text.append("  ").append(v.invariant()).append(": ").append(v.detail()).append('\n'));
       result
           .verdict()
           .gaps()

@@ -27,9 +27,8 @@ final class ComparisonText {
     }
     result
         .notReproduced()
-        .forEach(
-            omission ->
-                text.append("not reproduced: %s: %s\n".formatted(omission.what(), omission.why())));
+        .forEach(omission ->
+            text.append("not reproduced: %s: %s\n".formatted(omission.what(), omission.why())));
     result
         .violations()
         .forEach(

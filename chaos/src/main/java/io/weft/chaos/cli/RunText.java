@@ -37,13 +37,12 @@ final class RunText {
                     : String.format(Locale.ROOT, "; no write for %.2f s", wait / 1_000)));
     round
         .violations()
-        .forEach(
-            v ->
-                text.append("       ")
-                    .append(v.invariant())
-                    .append(": ")
-                    .append(v.detail())
-                    .append('\n'));
+        .forEach(v ->
+            text.append("       ")
+                .append(v.invariant())
+                .append(": ")
+                .append(v.detail())
+                .append('\n'));
     Long starved = round.figures() == null ? null : round.figures().get(RoundResult.PROCESSOR_WAIT);
     if (!round.holds() && starved != null) {
       text.append("       an agent thread waited %d s for a CPU\n".formatted(starved / 1_000));
@@ -69,29 +68,27 @@ final class RunText {
             run.calls() - run.answered() - run.unknown(),
             run.unknown()));
     run.writeless()
-        .forEach(
-            (kind, wait) ->
-                text.append(
-                    String.format(
-                        Locale.ROOT,
-                        "longest time without a write, %s (%d): median %.2f s, p99 %.2f s, longest %.2f s%n",
-                        kind,
-                        wait.faults(),
-                        wait.median() / 1_000,
-                        wait.p99() / 1_000,
-                        wait.longest() / 1_000)));
+        .forEach((kind, wait) ->
+            text.append(
+                String.format(
+                    Locale.ROOT,
+                    "longest time without a write, %s (%d): median %.2f s, p99 %.2f s, longest %.2f s%n",
+                    kind,
+                    wait.faults(),
+                    wait.median() / 1_000,
+                    wait.p99() / 1_000,
+                    wait.longest() / 1_000)));
     run.figures()
         .forEach((name, figure) -> text.append(name).append(": ").append(figure).append('\n'));
     run.violations()
-        .forEach(
-            v ->
-                text.append("round ")
-                    .append(v.round())
-                    .append(": ")
-                    .append(v.invariant())
-                    .append(": ")
-                    .append(v.detail())
-                    .append('\n'));
+        .forEach(v ->
+            text.append("round ")
+                .append(v.round())
+                .append(": ")
+                .append(v.invariant())
+                .append(": ")
+                .append(v.detail())
+                .append('\n'));
     if (!run.gaps().isEmpty()) {
       text.append("not checked: ")
           .append(run.gaps().size())

@@ -105,24 +105,23 @@ public final class ContainerCluster implements Cluster {
             .withCommand("sh", "-c", WAIT_FOR_EVER)
             .withStartupCheckStrategy(new IsRunningStartupCheckStrategy())
             .waitingFor(Wait.forSuccessfulCommand("true"))
-            .withCreateContainerCmdModifier(
-                create -> {
-                  HostConfig host = create.getHostConfig();
-                  if (host == null) {
-                    throw new ClusterException(
-                        "the container engine client returned no host configuration");
-                  }
-                  create.withHostName(name);
-                  // NET_ADMIN and SYS_ADMIN are what the agent's documentation asks for: links,
-                  // routes and the data plane's private namespace.
-                  host.withBinds(
-                      shared.apply(name).entrySet().stream()
-                          .map(e -> new Bind(e.getValue().toString(), new Volume(e.getKey())))
-                          .toList());
-                  host.withCapAdd(Capability.NET_ADMIN, Capability.SYS_ADMIN)
-                      .withInit(true)
-                      .withDevices(new Device("rwm", TUN, TUN));
-                });
+            .withCreateContainerCmdModifier(create -> {
+              HostConfig host = create.getHostConfig();
+              if (host == null) {
+                throw new ClusterException(
+                    "the container engine client returned no host configuration");
+              }
+              create.withHostName(name);
+              // NET_ADMIN and SYS_ADMIN are what the agent's documentation asks for: links,
+              // routes and the data plane's private namespace.
+              host.withBinds(
+                  shared.apply(name).entrySet().stream()
+                      .map(e -> new Bind(e.getValue().toString(), new Volume(e.getKey())))
+                      .toList());
+              host.withCapAdd(Capability.NET_ADMIN, Capability.SYS_ADMIN)
+                  .withInit(true)
+                  .withDevices(new Device("rwm", TUN, TUN));
+            });
     containers.put(name, container);
     container.start();
   }

@@ -182,11 +182,8 @@ public final class LabCluster implements LiveCluster {
     return LabCli.run(lab, "status")
         .path("nats")
         .valueStream()
-        .filter(
-            nat ->
-                nat.at("/options/hosts")
-                    .valueStream()
-                    .anyMatch(n -> n.asString().equals(number(host))))
+        .filter(nat ->
+            nat.at("/options/hosts").valueStream().anyMatch(n -> n.asString().equals(number(host))))
         .map(nat -> nat.path("address").asString())
         .findFirst();
   }
@@ -356,10 +353,8 @@ public final class LabCluster implements LiveCluster {
         Thread.ofPlatform()
             .name("chaos-wire")
             .daemon()
-            .start(
-                () ->
-                    heard.set(
-                        LabCli.run(lab, "wire", "--seconds", LONGEST_SECONDS, "--find", text)));
+            .start(() ->
+                heard.set(LabCli.run(lab, "wire", "--seconds", LONGEST_SECONDS, "--find", text)));
     return () -> {
       thread.interrupt();
       try {

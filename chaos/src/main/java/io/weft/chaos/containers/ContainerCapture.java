@@ -27,12 +27,11 @@ final class ContainerCapture implements LiveCluster.Wire {
    */
   ContainerCapture(String text, Map<String, Integer> devices) {
     sought = text.getBytes(StandardCharsets.UTF_8);
-    devices.forEach(
-        (network, device) -> {
-          try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(network))) {
-            taps.add(new FrameTap(namespace, frame -> hear(frame, device)));
-          }
-        });
+    devices.forEach((network, device) -> {
+      try (NetworkNamespace namespace = NetworkNamespace.open(Path.of(network))) {
+        taps.add(new FrameTap(namespace, frame -> hear(frame, device)));
+      }
+    });
   }
 
   private void hear(FrameTap.Frame frame, int device) {

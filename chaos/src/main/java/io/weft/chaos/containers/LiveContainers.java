@@ -164,16 +164,15 @@ public final class LiveContainers implements LiveCluster {
   @Override
   public Namespace newNamespace(String host) {
     String pid =
-        told(
-            () ->
-                cluster
-                    .exec(
-                        host,
-                        "sh",
-                        "-c",
-                        "setsid busybox unshare -n sleep 1000000 >/dev/null 2>&1 </dev/null & echo $!")
-                    .outputOrThrow("creating a network namespace")
-                    .strip());
+        told(() ->
+            cluster
+                .exec(
+                    host,
+                    "sh",
+                    "-c",
+                    "setsid busybox unshare -n sleep 1000000 >/dev/null 2>&1 </dev/null & echo $!")
+                .outputOrThrow("creating a network namespace")
+                .strip());
     Path there = Path.of("/proc", pid, "ns", "net");
     return new Namespace(there, seenFromHere(host, there));
   }
@@ -223,20 +222,19 @@ public final class LiveContainers implements LiveCluster {
   private void signal(List<String> hosts, String signal, State after) {
     List<String> others =
         hosts.stream().filter(host -> state(host) != State.DEAD && state(host) != after).toList();
-    told(
-        () -> {
-          others.forEach(host -> agents.signal(host, signal));
-          if (after == State.DEAD) { // a frozen one hears of it only when it goes on
-            others.stream()
-                .filter(host -> state(host) == State.FROZEN)
-                .forEach(host -> agents.signal(host, "CONT"));
-          }
-          agents.await(
-              "the agents of " + others + " are " + after,
-              LIMIT_MILLIS,
-              () -> others.stream().allMatch(host -> state(host) == after));
-          return after;
-        });
+    told(() -> {
+      others.forEach(host -> agents.signal(host, signal));
+      if (after == State.DEAD) { // a frozen one hears of it only when it goes on
+        others.stream()
+            .filter(host -> state(host) == State.FROZEN)
+            .forEach(host -> agents.signal(host, "CONT"));
+      }
+      agents.await(
+          "the agents of " + others + " are " + after,
+          LIMIT_MILLIS,
+          () -> others.stream().allMatch(host -> state(host) == after));
+      return after;
+    });
   }
 
   @Override
@@ -267,11 +265,10 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public void start(List<String> hosts) {
-    told(
-        () -> {
-          hosts.stream().filter(host -> state(host) == State.DEAD).forEach(agents::start);
-          return hosts;
-        });
+    told(() -> {
+      hosts.stream().filter(host -> state(host) == State.DEAD).forEach(agents::start);
+      return hosts;
+    });
   }
 
   @Override
@@ -296,11 +293,10 @@ public final class LiveContainers implements LiveCluster {
 
   @Override
   public void join(List<String> hosts) {
-    told(
-        () -> {
-          hosts.forEach(host -> agents.joinAnew(host, addresses::of));
-          return hosts;
-        });
+    told(() -> {
+      hosts.forEach(host -> agents.joinAnew(host, addresses::of));
+      return hosts;
+    });
   }
 
   @Override

@@ -122,14 +122,13 @@ public final class Nemeses {
     return ALL.stream()
         .filter(nemesis -> nemesis.name().equals(name.strip()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.USAGE,
-                    "there is no nemesis '%s': use %s; combine them with a comma (one per round) or plus (at"
-                            .formatted(
-                                name, String.join(", ", ALL.stream().map(Nemesis::name).toList()))
-                        + " once)"));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.USAGE,
+                "there is no nemesis '%s': use %s; combine them with a comma (one per round) or plus (at"
+                        .formatted(
+                            name, String.join(", ", ALL.stream().map(Nemesis::name).toList()))
+                    + " once)"));
   }
 
   /** Injects no fault. */

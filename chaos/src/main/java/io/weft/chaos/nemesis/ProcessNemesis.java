@@ -147,11 +147,10 @@ final class ProcessNemesis implements HostsNemesis {
       for (String host : cluster.in(struck, Set.of(State.RUNNING))) {
         cluster
             .encryptor(host)
-            .ifPresent(
-                process -> {
-                  cluster.kill(host, process);
-                  others.remove(host);
-                });
+            .ifPresent(process -> {
+              cluster.kill(host, process);
+              others.remove(host);
+            });
       }
       if (!others.isEmpty()) {
         cluster.kill(others);

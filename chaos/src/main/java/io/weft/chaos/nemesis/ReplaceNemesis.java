@@ -146,9 +146,8 @@ record ReplaceNemesis(Parting parting) implements HostsNemesis {
       Retry.until(
           "the registry has a leader again", () -> !cluster.client(other).networks().stale());
       if (parting == Parting.WIPE) {
-        nodes.forEach(
-            (host, node) ->
-                Retry.on(host + " is removed", () -> cluster.client(other).removeNode(node)));
+        nodes.forEach((host, node) ->
+            Retry.on(host + " is removed", () -> cluster.client(other).removeNode(node)));
       }
       cluster.join(hosts());
     }

@@ -109,12 +109,11 @@ final class StarvationNemesis implements HostsNemesis {
       for (String host : cluster.in(hosts, Set.of(LiveCluster.State.RUNNING))) {
         starved.put(host, cluster.process(host));
       }
-      starved.forEach(
-          (host, process) ->
-              rationing.add(
-                  CompletableFuture.runAsync(
-                      () -> ration(host, process),
-                      Thread.ofPlatform().name("chaos-starve").daemon()::start)));
+      starved.forEach((host, process) ->
+          rationing.add(
+              CompletableFuture.runAsync(
+                  () -> ration(host, process),
+                  Thread.ofPlatform().name("chaos-starve").daemon()::start)));
     }
 
     /**
@@ -126,10 +125,10 @@ final class StarvationNemesis implements HostsNemesis {
           String.format(
               Locale.ROOT,
               """
-          set -e; cd /proc/%1$s
-          send() { [ -e stat ]; kill -$1 %1$s; }
-          for i in 1 2 3 4; do send CONT; sleep 0.%2$03d; send STOP; sleep 0.25; done
-          """,
+              set -e; cd /proc/%1$s
+              send() { [ -e stat ]; kill -$1 %1$s; }
+              for i in 1 2 3 4; do send CONT; sleep 0.%2$03d; send STOP; sleep 0.25; done
+              """,
               process.getFileName(),
               awakeMillis);
       while (!lifted && runs(process)) {

@@ -87,11 +87,10 @@ record TableNemesis(KernelTable table) implements HostsNemesis {
 
     @Override
     public void awaitRecovery() {
-      hosts.forEach(
-          host ->
-              Retry.until(
-                  host + " has its " + table.words() + " again (INV-NET-2)",
-                  () -> table.isWhole(cluster, host)));
+      hosts.forEach(host ->
+          Retry.until(
+              host + " has its " + table.words() + " again (INV-NET-2)",
+              () -> table.isWhole(cluster, host)));
     }
   }
 }

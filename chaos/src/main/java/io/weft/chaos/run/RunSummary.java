@@ -94,9 +94,8 @@ public record RunSummary(
       SortedMap<String, Long> measured = round.figures();
       if (said != null && measured != null) {
         said.forEach((checker, one) -> verdicts.merge(checker, one, RoundResult.Said::and));
-        measured.forEach(
-            (name, one) ->
-                figures.merge(name, one, name.endsWith("Millis") ? Math::max : Long::sum));
+        measured.forEach((name, one) ->
+            figures.merge(name, one, name.endsWith("Millis") ? Math::max : Long::sum));
       }
       faults +=
           Stream.of(round.faults().split("\\+", -1))

@@ -132,15 +132,13 @@ final class Timeline {
 
   private void believed(MembersRead read) {
     read.states()
-        .forEach(
-            (host, state) -> {
-              if (!host.equals(read.observer())) {
-                List<Span> lane =
-                    beliefs.computeIfAbsent(
-                        read.observer() + " of " + host, _ -> new ArrayList<>());
-                extend(lane, new Span(end, end, state), BLANK_SECONDS);
-              }
-            });
+        .forEach((host, state) -> {
+          if (!host.equals(read.observer())) {
+            List<Span> lane =
+                beliefs.computeIfAbsent(read.observer() + " of " + host, _ -> new ArrayList<>());
+            extend(lane, new Span(end, end, state), BLANK_SECONDS);
+          }
+        });
   }
 
   private void talked(FlowResult talk) {

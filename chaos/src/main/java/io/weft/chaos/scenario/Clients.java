@@ -60,25 +60,23 @@ final class Clients implements AutoCloseable {
     this.clock = clock;
     random = new Random(lab.scenario().seed());
     for (Work work : lab.scenario().workload()) {
-      spawn(
-          () -> {
-            clock.sleepUntil(work.atMillis());
-            begin(work);
-          });
+      spawn(() -> {
+        clock.sleepUntil(work.atMillis());
+        begin(work);
+      });
     }
   }
 
   private void spawn(Runnable client) {
-    threads.execute(
-        () -> {
-          try {
-            client.run();
-          } catch (ApiException e) {
-            if (!threads.isShutdown()) {
-              refusals.put("a workload step", e.line());
-            }
-          }
-        });
+    threads.execute(() -> {
+      try {
+        client.run();
+      } catch (ApiException e) {
+        if (!threads.isShutdown()) {
+          refusals.put("a workload step", e.line());
+        }
+      }
+    });
   }
 
   private void begin(Work work) {
@@ -153,9 +151,8 @@ final class Clients implements AutoCloseable {
         at += work.everyMillis()) {
       clock.sleepUntil(at);
       lab.running()
-          .forEach(
-              host ->
-                  attempt(1, () -> replaceSome(new Place(host, work.network()), work.fraction())));
+          .forEach(host ->
+              attempt(1, () -> replaceSome(new Place(host, work.network()), work.fraction())));
     }
   }
 

@@ -31,7 +31,6 @@ public record Comparison(
     List<Violation> violations) {
   private static final String FILE = "comparison.json";
 
-
   /** One time from each run; null if the event did not occur. */
   public record Seconds(@Nullable Double simulated, @Nullable Double real) {}
 

@@ -81,12 +81,11 @@ final class FaultSchedule {
         }
       }
       case Effect.Upgrade _ ->
-          targets.forEach(
-              host ->
-                  at(
-                      fault.atMillis() + targets.indexOf(host) * Effect.Upgrade.ROLLING_MILLIS,
-                      fault,
-                      () -> inject(fault, fault.withHosts(List.of(host)), end)));
+          targets.forEach(host ->
+              at(
+                  fault.atMillis() + targets.indexOf(host) * Effect.Upgrade.ROLLING_MILLIS,
+                  fault,
+                  () -> inject(fault, fault.withHosts(List.of(host)), end)));
       default -> inject(fault, resolved, end);
     }
   }

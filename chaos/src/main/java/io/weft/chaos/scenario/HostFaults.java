@@ -62,10 +62,9 @@ final class HostFaults {
         return hold(fault, this::freeDisks);
       }
       case Effect.ClockJump f ->
-          named.forEach(
-              host ->
-                  cluster.putClocksOff(
-                      List.of(host), clockOffsets.merge(host, f.byMillis(), Long::sum)));
+          named.forEach(host ->
+              cluster.putClocksOff(
+                  List.of(host), clockOffsets.merge(host, f.byMillis(), Long::sum)));
       case Effect.Leave _ -> named.stream().filter(lab.running()::contains).forEach(this::leave);
       case Effect.Join _ -> restart(named);
       case Effect.Wipe _ -> named.forEach(this::wipe);
@@ -118,11 +117,10 @@ final class HostFaults {
       if (running.contains(host)
           && running.stream()
               .filter(other -> !other.equals(host))
-              .anyMatch(
-                  other ->
-                      cluster.client(other).members().members().stream()
-                          .filter(member -> member.name().equals(host))
-                          .allMatch(member -> member.state().equals("left")))) {
+              .anyMatch(other ->
+                  cluster.client(other).members().members().stream()
+                      .filter(member -> member.name().equals(host))
+                      .allMatch(member -> member.state().equals("left")))) {
         wipe(host);
       }
     }

@@ -92,16 +92,15 @@ final class LabConvergence {
   private Optional<Comparison.Violation> members(String host) {
     List<String> alive = alive(host).map(MemberView::name).sorted().toList();
     return require(alive.containsAll(hosts), "INV-MEM-2", host + " sees only " + alive + " alive")
-        .or(
-            () -> {
-              long present =
-                  lab.cluster().client(host).members().members().stream()
-                      .map(MemberView::state)
-                      .filter(MembershipTimeline::isPresent)
-                      .count();
-              return require(
-                  present <= hosts.size(), "INV-MEM-1", host + " still sees a host that is gone");
-            });
+        .or(() -> {
+          long present =
+              lab.cluster().client(host).members().members().stream()
+                  .map(MemberView::state)
+                  .filter(MembershipTimeline::isPresent)
+                  .count();
+          return require(
+              present <= hosts.size(), "INV-MEM-1", host + " still sees a host that is gone");
+        });
   }
 
   private Stream<MemberView> alive(String host) {
@@ -123,24 +122,22 @@ final class LabConvergence {
   private Optional<Comparison.Violation> endpoints() {
     List<List<String>> views =
         hosts.stream()
-            .map(
-                host ->
-                    lab.cluster().client(host).local().endpoints().endpoints().stream()
-                        .map(endpoint -> endpoint.network() + " " + endpoint.ip())
-                        .sorted()
-                        .toList())
+            .map(host ->
+                lab.cluster().client(host).local().endpoints().endpoints().stream()
+                    .map(endpoint -> endpoint.network() + " " + endpoint.ip())
+                    .sorted()
+                    .toList())
             .distinct()
             .toList();
     return require(views.size() <= 1, "INV-SYN-1", "the hosts disagree on the endpoints")
-        .or(
-            () ->
-                first(
-                    views,
-                    view ->
-                        require(
-                            Set.copyOf(view).size() == view.size(),
-                            "INV-IPAM-1",
-                            "two endpoints share an address")));
+        .or(() ->
+            first(
+                views,
+                view ->
+                    require(
+                        Set.copyOf(view).size() == view.size(),
+                        "INV-IPAM-1",
+                        "two endpoints share an address")));
   }
 
   private Optional<Comparison.Violation> frames(Map<String, Conversation> probes) {

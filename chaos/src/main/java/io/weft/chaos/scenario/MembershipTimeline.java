@@ -48,12 +48,11 @@ final class MembershipTimeline {
 
   synchronized void view(long nanos, int observer, Map<Integer, String> states) {
     Set<Integer> present = new TreeSet<>(Set.of(observer));
-    states.forEach(
-        (host, state) -> {
-          if (isPresent(state)) {
-            present.add(host);
-          }
-        });
+    states.forEach((host, state) -> {
+      if (isPresent(state)) {
+        present.add(host);
+      }
+    });
     Set<Integer> before = Objects.requireNonNullElse(views.put(observer, present), Set.of());
     if (!before.equals(present)) {
       before.stream()
@@ -92,9 +91,8 @@ final class MembershipTimeline {
             ? Long.MAX_VALUE
             : boundaryAfter(Math.max(fault.atMillis(), endMillis(fault) - 1));
     return failures.stream()
-        .filter(
-            failure ->
-                failure.nanos() >= began && failure.nanos() < until && explains(fault, failure))
+        .filter(failure ->
+            failure.nanos() >= began && failure.nanos() < until && explains(fault, failure))
         .findFirst()
         .map(failure -> (failure.nanos() - began) / 1e9)
         .orElse(null);

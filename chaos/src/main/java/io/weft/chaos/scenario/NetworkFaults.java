@@ -127,9 +127,8 @@ final class NetworkFaults {
   private Runnable shim(FaultSpec fault, Impairment impairment, int millis, double rate) {
     List<Shim> shims =
         lab.names(fault.hosts()).stream()
-            .map(
-                host ->
-                    new Shim(lab.cluster().network(host), impairment, millis, rate, random.split()))
+            .map(host ->
+                new Shim(lab.cluster().network(host), impairment, millis, rate, random.split()))
             .toList();
     return () -> Shim.closeAll(shims);
   }

@@ -172,12 +172,11 @@ public final class ScenarioRun {
         client
             .members()
             .members()
-            .forEach(
-                member ->
-                    states.merge(
-                        lab.number(member.name()),
-                        member.state(),
-                        (a, b) -> MembershipTimeline.isPresent(a) ? a : b));
+            .forEach(member ->
+                states.merge(
+                    lab.number(member.name()),
+                    member.state(),
+                    (a, b) -> MembershipTimeline.isPresent(a) ? a : b));
         real.view(clock.nanos(), host, states);
       } catch (ApiException _) {
         if (!Thread.currentThread().isInterrupted()) {

@@ -118,25 +118,24 @@ public final class AgentClients {
    * @param index the log index that each voter must have reached, which only a leader can report
    */
   void checkWell(long index) {
-    agents.forEach(
-        (host, agent) -> {
-          VotersView view = ask(host).voters();
-          if (view.stale() || view.leader() == null) {
-            throw unwell(host + " has no contact with the registry");
-          }
-          if (view.voters().size() < FEWEST_VOTERS) {
-            throw unwell("the registry has fewer than three voters");
-          }
-          if (!view.voters().stream().allMatch(VoterView::reachable)) {
-            throw unwell(host + " has no link to one of the voters");
-          }
-          if (index > 0
-              && agent.node().equals(view.leader())
-              && view.voters().stream()
-                  .anyMatch(one -> !one.id().equals(agent.node()) && one.matchIndex() < index)) {
-            throw unwell("a voter lags behind the leader " + host);
-          }
-        });
+    agents.forEach((host, agent) -> {
+      VotersView view = ask(host).voters();
+      if (view.stale() || view.leader() == null) {
+        throw unwell(host + " has no contact with the registry");
+      }
+      if (view.voters().size() < FEWEST_VOTERS) {
+        throw unwell("the registry has fewer than three voters");
+      }
+      if (!view.voters().stream().allMatch(VoterView::reachable)) {
+        throw unwell(host + " has no link to one of the voters");
+      }
+      if (index > 0
+          && agent.node().equals(view.leader())
+          && view.voters().stream()
+              .anyMatch(one -> !one.id().equals(agent.node()) && one.matchIndex() < index)) {
+        throw unwell("a voter lags behind the leader " + host);
+      }
+    });
   }
 
   private static ApiException unwell(String why) {

@@ -62,11 +62,10 @@ public final class Conversation implements AutoCloseable {
       }
       repeat(() -> flow.stream(pace));
     }
-    repeat(
-        () -> {
-          flows.forEach(Flow::exchange);
-          Thread.sleep(pace.datagramMillis());
-        });
+    repeat(() -> {
+      flows.forEach(Flow::exchange);
+      Thread.sleep(pace.datagramMillis());
+    });
   }
 
   /**

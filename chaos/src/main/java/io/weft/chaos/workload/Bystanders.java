@@ -42,15 +42,14 @@ final class Bystanders {
       }
     }
     read.states()
-        .forEach(
-            (subject, state) -> {
-              List<String> pair = List.of(read.observer(), subject);
-              if (state.equals("alive") && pair.stream().noneMatch(struck::contains)) {
-                met.add(pair);
-              } else if (!state.equals("suspect") && met.contains(pair)) {
-                violated(nanos, "%s holds %s: %s".formatted(read.observer(), state, subject));
-              }
-            });
+        .forEach((subject, state) -> {
+          List<String> pair = List.of(read.observer(), subject);
+          if (state.equals("alive") && pair.stream().noneMatch(struck::contains)) {
+            met.add(pair);
+          } else if (!state.equals("suspect") && met.contains(pair)) {
+            violated(nanos, "%s holds %s: %s".formatted(read.observer(), state, subject));
+          }
+        });
   }
 
   private void violated(long nanos, String what) {

@@ -119,16 +119,15 @@ final class Deployment {
     listen();
     List.of(first, second, third).forEach(this::connectLan);
     Path _ = namespace(third, HEIR); // before a fault is in the way
-    StuckException.unlessDone(
-        () -> {
-          allowClients(REVOKED_PORT);
-          denyServerEgress();
-          List.of(STEADY_PORT, FAILING_PORT).forEach(this::createService);
-          for (String host : hosts) {
-            new NetworkCalls(cluster).catchUp(client, host);
-            provision(host);
-          }
-        });
+    StuckException.unlessDone(() -> {
+      allowClients(REVOKED_PORT);
+      denyServerEgress();
+      List.of(STEADY_PORT, FAILING_PORT).forEach(this::createService);
+      for (String host : hosts) {
+        new NetworkCalls(cluster).catchUp(client, host);
+        provision(host);
+      }
+    });
     network.awaitDirectTunnels();
   }
 
@@ -306,12 +305,11 @@ final class Deployment {
   }
 
   void remove() {
-    StuckException.unlessDone(
-        () -> {
-          hosts.forEach(host -> advertised(host).forEach(lan -> withdraw(host, lan)));
-          List.of(STEADY_PORT, FAILING_PORT)
-              .forEach(port -> cluster.client(first).removeService(serviceName(port)));
-        });
+    StuckException.unlessDone(() -> {
+      hosts.forEach(host -> advertised(host).forEach(lan -> withdraw(host, lan)));
+      List.of(STEADY_PORT, FAILING_PORT)
+          .forEach(port -> cluster.client(first).removeService(serviceName(port)));
+    });
     network.remove();
     List.of(first, second, third).forEach(host -> run(cluster.network(host), "ip link delete lan"));
   }

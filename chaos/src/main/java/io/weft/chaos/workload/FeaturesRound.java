@@ -73,12 +73,11 @@ final class FeaturesRound implements Workload.Round {
       List<Future<Probed.Sample>> sent = Objects.requireNonNull(samples.get(expected));
       int number = sent.size();
       sent.add(
-          senders.submit(
-              () -> {
-                long fromNanos = recorder.nowNanos();
-                Prober.Result result = probe.send().apply(number);
-                return new Probed.Sample(fromNanos, recorder.nowNanos(), result);
-              }));
+          senders.submit(() -> {
+            long fromNanos = recorder.nowNanos();
+            Prober.Result result = probe.send().apply(number);
+            return new Probed.Sample(fromNanos, recorder.nowNanos(), result);
+          }));
     }
   }
 
@@ -158,11 +157,10 @@ final class FeaturesRound implements Workload.Round {
     ticker.close();
     senders.close();
     prober.close();
-    samples.forEach(
-        (expected, sent) -> {
-          Probed probed = new Probed(expected, sent.stream().map(FeaturesRound::result).toList());
-          reader.ask(Probed.F, JsonNodeFactory.instance.objectNode(), probed::toJson);
-        });
+    samples.forEach((expected, sent) -> {
+      Probed probed = new Probed(expected, sent.stream().map(FeaturesRound::result).toList());
+      reader.ask(Probed.F, JsonNodeFactory.instance.objectNode(), probed::toJson);
+    });
     samples.clear();
   }
 

@@ -73,9 +73,8 @@ record ProbeChecker(String name, Set<Expectation.Kind> kinds) implements Checker
   private static Optional<ProbeExemptions.Reason> exemption(
       List<ProbeExemptions.Window> windows, Probed.Sample sample) {
     return windows.stream()
-        .filter(
-            window ->
-                window.fromNanos() < sample.endNanos() && sample.fromNanos() < window.untilNanos())
+        .filter(window ->
+            window.fromNanos() < sample.endNanos() && sample.fromNanos() < window.untilNanos())
         .map(ProbeExemptions.Window::reason)
         .findFirst();
   }

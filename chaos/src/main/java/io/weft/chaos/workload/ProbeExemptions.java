@@ -139,11 +139,10 @@ final class ProbeExemptions {
     boolean names = expected.kind() == Expectation.Kind.RESOLVED;
     long lost =
         expected.to().stream()
-            .filter(
-                to ->
-                    names
-                        ? separates(fault, expected.from(), to)
-                        : fault.comesBetween(expected.from(), to) && !fault.sparesSmallPackets())
+            .filter(to ->
+                names
+                    ? separates(fault, expected.from(), to)
+                    : fault.comesBetween(expected.from(), to) && !fault.sparesSmallPackets())
             .count();
     if (lost == 0) {
       return List.of();

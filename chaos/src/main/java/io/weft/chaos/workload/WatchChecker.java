@@ -114,10 +114,9 @@ final class WatchChecker implements Checker {
       known.subMap(told.after(), false, told.upTo(), true).entrySet().stream()
           .filter(entry -> !told.entries().containsKey(entry.getKey()))
           .findFirst()
-          .ifPresent(
-              entry ->
-                  violations.add(
-                      violation(told, "skipped entry %d: %s", entry.getKey(), entry.getValue())));
+          .ifPresent(entry ->
+              violations.add(
+                  violation(told, "skipped entry %d: %s", entry.getKey(), entry.getValue())));
     }
     List<String> gaps = new ArrayList<>();
     if (ends.size() > 1) {

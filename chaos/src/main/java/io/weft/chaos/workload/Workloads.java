@@ -33,12 +33,11 @@ public final class Workloads {
     return ALL.stream()
         .filter(workload -> workload.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.USAGE,
-                    "there is no workload '%s': use one of %s ('weft chaos matrix' runs several)"
-                        .formatted(
-                            name, String.join(", ", ALL.stream().map(Workload::name).toList()))));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.USAGE,
+                "there is no workload '%s': use one of %s ('weft chaos matrix' runs several)"
+                    .formatted(
+                        name, String.join(", ", ALL.stream().map(Workload::name).toList()))));
   }
 }

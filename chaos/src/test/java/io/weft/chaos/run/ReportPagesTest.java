@@ -43,15 +43,15 @@ class ReportPagesTest {
         Files.writeString(
             directory.resolve("split.yaml"),
             """
-    hosts: 3
-    duration: 30s
-    workload:
-      - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
-      - {at: 4s, attach: {network: blue, perHost: 1}}
-      - {at: 5s, every: 1s, until: 25s, write: {}}
-    faults:
-      - {at: 8s, for: 20s, partition: [[leader], rest]}
-    """);
+            hosts: 3
+            duration: 30s
+            workload:
+              - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
+              - {at: 4s, attach: {network: blue, perHost: 1}}
+              - {at: 5s, every: 1s, until: 25s, write: {}}
+            faults:
+              - {at: 8s, for: 20s, partition: [[leader], rest]}
+            """);
     Path report = directory.resolve("run.html");
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
@@ -132,11 +132,11 @@ class ReportPagesTest {
         Files.writeString(
             directory.resolve("late.yaml"),
             """
-    hosts: 3
-    duration: 10s
-    faults: [{at: 8s, crash: {hosts: [3], loseUnsynced: true}}]
-    expect: {convergedWithin: 500ms}
-    """);
+            hosts: 3
+            duration: 10s
+            faults: [{at: 8s, crash: {hosts: [3], loseUnsynced: true}}]
+            expect: {convergedWithin: 500ms}
+            """);
     Path report = directory.resolve("run.html");
     PrintWriter out = new PrintWriter(new StringWriter());
     assertThat(WeftMain.run(out, out, "sim", "run", scenario.toString(), "--report=" + report))
@@ -154,11 +154,11 @@ class ReportPagesTest {
         Files.writeString(
             directory.resolve("pause.yaml"),
             """
-    hosts: 3
-    duration: 25s
-    workload: [{at: 4s, every: 500ms, until: 22s, write: {}}]
-    faults: [{at: 5s, pause: {hosts: [3]}}]
-    """);
+            hosts: 3
+            duration: 25s
+            workload: [{at: 4s, every: 500ms, until: 22s, write: {}}]
+            faults: [{at: 5s, pause: {hosts: [3]}}]
+            """);
     Path report = directory.resolve("experiment.html");
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);

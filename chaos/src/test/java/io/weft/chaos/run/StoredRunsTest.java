@@ -44,7 +44,9 @@ final class StoredRunsTest {
 
     JsonNode now = JSON.readTree(report(run.toString(), "--check", "-o", "json"));
     for (String key : List.of("checker", "outcome", "judged")) {
-      assertThat(now.findValuesAsString(key)).isNotEmpty().isEqualTo(released.findValuesAsString(key));
+      assertThat(now.findValuesAsString(key))
+          .isNotEmpty()
+          .isEqualTo(released.findValuesAsString(key));
     }
     assertThat(report(run.toString())).contains("1 of 1 rounds");
     assertThat(run.resolve("report.html")).content().contains("create-network");

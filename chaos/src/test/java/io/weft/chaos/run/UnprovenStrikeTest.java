@@ -57,10 +57,9 @@ class UnprovenStrikeTest {
     assertThat(fault.untilNanos()).isEqualTo(read.getLast().timeNanos());
     assertThat(RunPage.of(run).timeline().faults()).hasSize(1);
     assertThat(Workloads.all())
-        .allSatisfy(
-            workload ->
-                assertThat(CheckResult.of(workload, read))
-                    .extracting(Verdict::outcome)
-                    .containsOnly(Verdict.Outcome.UNKNOWN));
+        .allSatisfy(workload ->
+            assertThat(CheckResult.of(workload, read))
+                .extracting(Verdict::outcome)
+                .containsOnly(Verdict.Outcome.UNKNOWN));
   }
 }

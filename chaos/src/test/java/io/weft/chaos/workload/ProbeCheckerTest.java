@@ -35,13 +35,12 @@ final class ProbeCheckerTest {
     probe(expect(kind, "b", null, null), at -> at == 70 ? wrong : right(kind));
 
     assertThat(Workloads.named("features").checkers())
-        .allSatisfy(
-            one ->
-                assertThat(script.checkedBy(one))
-                    .startsWith(
-                        one.name().equals(checker)
-                            ? "INVALID; " + invariant + " probe, a to b: 1 of 150"
-                            : "UNKNOWN"));
+        .allSatisfy(one ->
+            assertThat(script.checkedBy(one))
+                .startsWith(
+                    one.name().equals(checker)
+                        ? "INVALID; " + invariant + " probe, a to b: 1 of 150"
+                        : "UNKNOWN"));
   }
 
   /** The last column lists the probes that may go wrong. Host c makes the change, if any. */

@@ -74,24 +74,24 @@ class TrafficCheckerTest {
       quoteCharacter = '"',
       textBlock =
           """
-      1  | none           | {}                           | VALID
-      25 | none           | {}                           | INVALID; INV-NET-1 a to b: 1 datagrams were lost
-      25 | rotate-tunnels | {'hosts':['b']}              | INVALID; INV-SEC-3
-      10 | crash          | {'hosts':['b']}              | INVALID
-      19 | crash          | {'hosts':['b']}              | VALID
-      35 | crash          | {'hosts':['a']}              | VALID
-      81 | crash          | {'hosts':['b']}              | INVALID
-      25 | crash          | {'hosts':['c']}              | INVALID
-      25 | partition      | {'groups':[['a'],['b','c']]} | VALID
-      25 | partition      | {'groups':[['a','b'],['c']]} | INVALID
-      25 | kill-one       | {'hosts':['b']}              | INVALID
-      25 | starve-all     | {'hosts':['b']}              | INVALID
-      25 | partition-tcp  | {'groups':[['a'],['b','c']]} | INVALID
-      25 | reorder        | {'hosts':['b']}              | INVALID
-      25 | bitrot         | {'hosts':['b']}              | INVALID
-      25 | upgrade        | {'hosts':['b']}              | VALID
-      25 | unheard-of     | {}                           | VALID
-      """)
+          1  | none           | {}                           | VALID
+          25 | none           | {}                           | INVALID; INV-NET-1 a to b: 1 datagrams were lost
+          25 | rotate-tunnels | {'hosts':['b']}              | INVALID; INV-SEC-3
+          10 | crash          | {'hosts':['b']}              | INVALID
+          19 | crash          | {'hosts':['b']}              | VALID
+          35 | crash          | {'hosts':['a']}              | VALID
+          81 | crash          | {'hosts':['b']}              | INVALID
+          25 | crash          | {'hosts':['c']}              | INVALID
+          25 | partition      | {'groups':[['a'],['b','c']]} | VALID
+          25 | partition      | {'groups':[['a','b'],['c']]} | INVALID
+          25 | kill-one       | {'hosts':['b']}              | INVALID
+          25 | starve-all     | {'hosts':['b']}              | INVALID
+          25 | partition-tcp  | {'groups':[['a'],['b','c']]} | INVALID
+          25 | reorder        | {'hosts':['b']}              | INVALID
+          25 | bitrot         | {'hosts':['b']}              | INVALID
+          25 | upgrade        | {'hosts':['b']}              | VALID
+          25 | unheard-of     | {}                           | VALID
+          """)
   void oneLostDatagramNeedsAFaultBetweenThoseTwoAtThatTime(
       int at, String f, String value, String verdict) {
     arrived.set(2 * at, 9L);

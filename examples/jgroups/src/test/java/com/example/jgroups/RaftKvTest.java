@@ -36,18 +36,17 @@ class RaftKvTest {
     InMemoryLog.logs.clear(); // it keeps the logs of earlier runs
     List<String> names = cluster.hosts().stream().map(host -> "h" + host).toList();
     var nodes =
-        cluster.deploy(
-            host -> {
-              RaftKv store = new RaftKv(host.membership().start(), names);
-              Callable<?> connect =
-                  () -> {
-                    store.connect();
-                    return store;
-                  };
-              // Members that start together would each found a cluster.
-              host.scheduler().schedule(connect, 3L * host.number(), TimeUnit.SECONDS);
-              return new Node(host, store);
-            });
+        cluster.deploy(host -> {
+          RaftKv store = new RaftKv(host.membership().start(), names);
+          Callable<?> connect =
+              () -> {
+                store.connect();
+                return store;
+              };
+          // Members that start together would each found a cluster.
+          host.scheduler().schedule(connect, 3L * host.number(), TimeUnit.SECONDS);
+          return new Node(host, store);
+        });
     cluster.await(
         "all know a leader",
         ofSeconds(60),
@@ -76,11 +75,10 @@ class RaftKvTest {
             history.read(key),
             () ->
                 read.from(reader.store(), key)
-                    .thenApply(
-                        answer -> {
-                          answers.add(answer);
-                          return answer;
-                        }));
+                    .thenApply(answer -> {
+                      answers.add(answer);
+                      return answer;
+                    }));
       }
       cluster.advance(ofMillis(50));
     }
@@ -101,11 +99,10 @@ class RaftKvTest {
    */
   @Test
   void theStaleReadOfGetAsyncIsFound() {
-    assertThatThrownBy(
-            () ->
-                Simulation.members(5)
-                    .seeds(200)
-                    .run(cluster -> readDuringAPartition(cluster, RaftKv::get)))
+    assertThatThrownBy(() ->
+            Simulation.members(5)
+                .seeds(200)
+                .run(cluster -> readDuringAPartition(cluster, RaftKv::get)))
         .hasMessageFindingMatch("^Seed \\d+ failed at .*not linearizable")
         .satisfies(failure -> System.out.println(failure.getMessage()));
   }

@@ -67,15 +67,13 @@ public final class Store {
         };
     CompletableFuture<?>[] requests =
         membership.members().stream()
-            .map(
-                member ->
-                    membership.request(member.id(), name, payload, TIMEOUT).thenAccept(collect))
+            .map(member ->
+                membership.request(member.id(), name, payload, TIMEOUT).thenAccept(collect))
             .toArray(CompletableFuture<?>[]::new);
     var unused =
         CompletableFuture.allOf(requests)
-            .whenComplete(
-                (done, error) ->
-                    newest.completeExceptionally(new IOException("no majority responded", error)));
+            .whenComplete((done, error) ->
+                newest.completeExceptionally(new IOException("no majority responded", error)));
     return newest;
   }
 }

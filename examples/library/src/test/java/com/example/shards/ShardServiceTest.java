@@ -20,11 +20,10 @@ class ShardServiceTest {
   @Test
   void randomFaultsFindTheSplitBrain() {
     Throwable failure =
-        catchThrowable(
-            () ->
-                SIMULATION
-                    .seeds(20)
-                    .run(cluster -> survivesFaults(cluster, Quorum.ofPresentMembers())));
+        catchThrowable(() ->
+            SIMULATION
+                .seeds(20)
+                .run(cluster -> survivesFaults(cluster, Quorum.ofPresentMembers())));
     assertThat(failure)
         .hasMessageContainingAll("no shard has two owners", "Shrunk")
         .hasMessageFindingMatch("partition|hold");
@@ -38,13 +37,12 @@ class ShardServiceTest {
 
   @Test
   void theMajorityTakesOverDuringAPartition() {
-    SIMULATION.run(
-        cluster -> {
-          Deployment<ShardService> services = deploy(cluster, Quorum.ofCluster(HOSTS));
-          cluster.partition(1, 2);
-          List<ShardService> majority = List.of(services.on(3), services.on(4), services.on(5));
-          cluster.await("the majority owns every shard", ofMinutes(1), () -> allOwned(majority));
-        });
+    SIMULATION.run(cluster -> {
+      Deployment<ShardService> services = deploy(cluster, Quorum.ofCluster(HOSTS));
+      cluster.partition(1, 2);
+      List<ShardService> majority = List.of(services.on(3), services.on(4), services.on(5));
+      cluster.await("the majority owns every shard", ofMinutes(1), () -> allOwned(majority));
+    });
   }
 
   private static void survivesFaults(MemberCluster cluster, Quorum quorum) {
@@ -57,10 +55,9 @@ class ShardServiceTest {
 
   private static Deployment<ShardService> deploy(MemberCluster cluster, Quorum quorum) {
     Deployment<ShardService> services =
-        cluster.deploy(
-            host ->
-                new ShardService(host.membership().start(), host.clock(), quorum)
-                    .start(host.scheduler(), host.random()));
+        cluster.deploy(host ->
+            new ShardService(host.membership().start(), host.clock(), quorum)
+                .start(host.scheduler(), host.random()));
     cluster.always(
         "no shard has two owners", () -> owners(services.running()).allMatch(n -> n <= 1));
     cluster.await("every shard has an owner", ofSeconds(30), () -> allOwned(services.running()));

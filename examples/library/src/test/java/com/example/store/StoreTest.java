@@ -40,9 +40,8 @@ class StoreTest {
     Deployment<Store> stores =
         cluster.deploy(host -> new Store(host.membership().start(), replica.start(host), HOSTS));
     // In the report, only a read request is not an Entry.
-    cluster.decodePayloads(
-        (kind, name, payload) ->
-            kind.equals("request") && name.equals("read") ? null : Entry.decode(payload));
+    cluster.decodePayloads((kind, name, payload) ->
+        kind.equals("request") && name.equals("read") ? null : Entry.decode(payload));
     History<String> history = cluster.history("");
     runClients(cluster, stores, history, ofSeconds(8));
     cluster.randomFaults(ofMinutes(1));

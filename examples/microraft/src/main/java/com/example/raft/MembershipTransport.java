@@ -57,9 +57,8 @@ record MembershipTransport(Membership members) implements Transport {
   public void send(RaftEndpoint to, RaftMessage message) {
     var type = TYPES.stream().filter(t -> t.isInstance(message)).findFirst().orElseThrow();
     find(to)
-        .ifPresent(
-            member ->
-                members.send(member.id(), type.getSimpleName(), Codec.encode(message), TIMEOUT));
+        .ifPresent(member ->
+            members.send(member.id(), type.getSimpleName(), Codec.encode(message), TIMEOUT));
   }
 
   @Override

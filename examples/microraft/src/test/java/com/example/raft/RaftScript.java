@@ -128,13 +128,12 @@ final class RaftScript {
     var _ =
         store
             .put(KEY, value)
-            .whenComplete(
-                (result, error) -> {
-                  writing.remove(store);
-                  if (error == null) {
-                    call.ok(result);
-                    written++;
-                  }
-                });
+            .whenComplete((result, error) -> {
+              writing.remove(store);
+              if (error == null) {
+                call.ok(result);
+                written++;
+              }
+            });
   }
 }

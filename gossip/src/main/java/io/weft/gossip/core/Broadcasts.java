@@ -366,32 +366,29 @@ final class Broadcasts {
           .addAll(held.numbers());
     }
     List<UserItem> found = new ArrayList<>();
-    numbers.forEach(
-        (owner, byGeneration) -> {
-          for (Retained item : retained.getOrDefault(owner, new ArrayDeque<>())) {
-            TreeSet<Long> of = byGeneration.get(item.item.generation());
-            if (of != null && of.contains(item.item.number())) {
-              found.add(withCurrentAge(item));
-            }
-          }
-        });
+    numbers.forEach((owner, byGeneration) -> {
+      for (Retained item : retained.getOrDefault(owner, new ArrayDeque<>())) {
+        TreeSet<Long> of = byGeneration.get(item.item.generation());
+        if (of != null && of.contains(item.item.number())) {
+          found.add(withCurrentAge(item));
+        }
+      }
+    });
     return found;
   }
 
   /** Lists the retained items by owner, newest first. */
   List<Body.Holdings.Held> holdings() {
     List<Body.Holdings.Held> all = new ArrayList<>();
-    retained.forEach(
-        (owner, items) -> {
-          TreeMap<Long, List<Long>> byGeneration = new TreeMap<>();
-          items.forEach(
-              k ->
-                  byGeneration
-                      .computeIfAbsent(k.item.generation(), g -> new ArrayList<>())
-                      .addFirst(k.item.number()));
-          byGeneration.forEach(
-              (generation, numbers) -> all.add(new Body.Holdings.Held(owner, generation, numbers)));
-        });
+    retained.forEach((owner, items) -> {
+      TreeMap<Long, List<Long>> byGeneration = new TreeMap<>();
+      items.forEach(k ->
+          byGeneration
+              .computeIfAbsent(k.item.generation(), g -> new ArrayList<>())
+              .addFirst(k.item.number()));
+      byGeneration.forEach(
+          (generation, numbers) -> all.add(new Body.Holdings.Held(owner, generation, numbers)));
+    });
     return all;
   }
 

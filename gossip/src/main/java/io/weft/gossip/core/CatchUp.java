@@ -105,14 +105,13 @@ final class CatchUp {
   void requestHinted(Step step) {
     hints
         .take(step)
-        .forEach(
-            (prefix, items) -> {
-              MemberEntry owner = memberWith(prefix);
-              List<Body.Holdings.Held> missing = broadcasts.missing(items);
-              if (owner != null && owner.present() && !missing.isEmpty()) {
-                sendHoldings(step, owner, missing, true);
-              }
-            });
+        .forEach((prefix, items) -> {
+          MemberEntry owner = memberWith(prefix);
+          List<Body.Holdings.Held> missing = broadcasts.missing(items);
+          if (owner != null && owner.present() && !missing.isEmpty()) {
+            sendHoldings(step, owner, missing, true);
+          }
+        });
   }
 
   /** Limits responses to one per gossip interval, since the requester may be spoofed. */
@@ -138,15 +137,14 @@ final class CatchUp {
   private List<Body.Holdings.Held> acceptable(List<Body.Holdings.Held> missing) {
     long self = idPrefix(members.self().id());
     return missing.stream()
-        .filter(
-            h -> {
-              MemberEntry owner = memberWith(h.owner());
-              // An unknown owner may be known by the time the response arrives.
-              return h.owner() != self
-                  && (owner == null
-                      || broadcasts.acceptsGeneration(
-                          h.generation(), owner.item.generation(), h.owner()));
-            })
+        .filter(h -> {
+          MemberEntry owner = memberWith(h.owner());
+          // An unknown owner may be known by the time the response arrives.
+          return h.owner() != self
+              && (owner == null
+                  || broadcasts.acceptsGeneration(
+                      h.generation(), owner.item.generation(), h.owner()));
+        })
         .toList();
   }
 

@@ -104,15 +104,13 @@ public sealed interface GossipInput {
       if (labels.size() > MAX_LABELS) {
         throw new IllegalArgumentException(labels.size() + " labels; at most " + MAX_LABELS);
       }
-      labels.forEach(
-          (key, value) -> {
-            if (Math.max(key.getBytes(UTF_8).length, value.getBytes(UTF_8).length)
-                > MAX_LABEL_BYTES) {
-              throw new IllegalArgumentException(
-                  "label '%.40s' is too long: its key and its value have at most %d bytes each"
-                      .formatted(key, MAX_LABEL_BYTES));
-            }
-          });
+      labels.forEach((key, value) -> {
+        if (Math.max(key.getBytes(UTF_8).length, value.getBytes(UTF_8).length) > MAX_LABEL_BYTES) {
+          throw new IllegalArgumentException(
+              "label '%.40s' is too long: its key and its value have at most %d bytes each"
+                  .formatted(key, MAX_LABEL_BYTES));
+        }
+      });
       labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
   }

@@ -518,10 +518,8 @@ final class Members {
       index.gone().stream()
           .filter(e -> !step.out().disputesLeave(e.id()))
           .min(Comparator.comparingLong(e -> e.absence().sinceNanos))
-          .ifPresent(
-              e ->
-                  forget(
-                      step, e, "evicted as the oldest departed member: the member table is full"));
+          .ifPresent(e ->
+              forget(step, e, "evicted as the oldest departed member: the member table is full"));
     }
     return table.size() < MAX_MEMBERS;
   }

@@ -164,10 +164,9 @@ public final class Builder {
     }
     return PeerLookup.localAddress(peers)
         .map(ip -> new PeerAddress(ip, bound.port()))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "cannot detect an address that other members can reach: call bind(...) or advertise(...)"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "cannot detect an address that other members can reach: call bind(...) or advertise(...)"));
   }
 
   private Membership run(

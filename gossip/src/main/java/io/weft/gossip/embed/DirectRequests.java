@@ -70,18 +70,17 @@ final class DirectRequests {
     CompletableFuture<Outcome> ended =
         loop.submit(
             done ->
-                batched(
-                    (core, now) -> {
-                      Consumer<Outcome> end = o -> done.complete(named(core, to, o));
-                      if (!oneWay) {
-                        core.requests().request(now, to, name, copy, millis, end);
-                      } else if (core.departure().maySend()) {
-                        core.requests().send(now, to, name, copy, millis, end);
-                      } else {
-                        core.countDropped("SEND_FAILED");
-                        end.accept(new Failure(Reason.CLOSED, false, "this member is leaving"));
-                      }
-                    }),
+                batched((core, now) -> {
+                  Consumer<Outcome> end = o -> done.complete(named(core, to, o));
+                  if (!oneWay) {
+                    core.requests().request(now, to, name, copy, millis, end);
+                  } else if (core.departure().maySend()) {
+                    core.requests().send(now, to, name, copy, millis, end);
+                  } else {
+                    core.countDropped("SEND_FAILED");
+                    end.accept(new Failure(Reason.CLOSED, false, "this member is leaving"));
+                  }
+                }),
             loop::putForLink);
     CompletableFuture<T> result = runtime.newFuture();
     var unused =
@@ -162,15 +161,14 @@ final class DirectRequests {
                         () -> running.run(inbound, () -> application.apply(request)));
                 running.ended(inbound); // the core tracks the request until its stage completes
                 threads.release();
-                stage.whenComplete(
-                    (payload, error) -> {
-                      Outcome outcome = outcome(inbound.oneWay() ? new byte[0] : payload, error);
-                      if (!inbound.oneWay() || outcome instanceof Failure) {
-                        trace("response sent", "handler failed", name, request.from(), outcome);
-                      }
-                      loop.putForLink(
-                          batched((core, now) -> core.requests().respond(inbound, outcome)));
-                    });
+                stage.whenComplete((payload, error) -> {
+                  Outcome outcome = outcome(inbound.oneWay() ? new byte[0] : payload, error);
+                  if (!inbound.oneWay() || outcome instanceof Failure) {
+                    trace("response sent", "handler failed", name, request.from(), outcome);
+                  }
+                  loop.putForLink(
+                      batched((core, now) -> core.requests().respond(inbound, outcome)));
+                });
               });
           return true;
         };

@@ -19,12 +19,11 @@ final class Handlers {
       MemberRuntime runtime, String kind, String name, Supplier<CompletionStage<T>> handler) {
     try {
       return Objects.requireNonNull(handler.get(), "the handler returned null instead of a future")
-          .whenComplete(
-              (value, error) -> {
-                if (error != null && cause(error) instanceof Error defect) {
-                  report(runtime, kind, name, defect);
-                }
-              });
+          .whenComplete((value, error) -> {
+            if (error != null && cause(error) instanceof Error defect) {
+              report(runtime, kind, name, defect);
+            }
+          });
     } catch (Throwable e) { // other JVM languages throw checked exceptions too
       report(runtime, kind, name, e);
       return CompletableFuture.failedFuture(e);

@@ -73,11 +73,10 @@ final class MemberLoop implements TransportListener {
   }
 
   void join(Map<String, List<PeerAddress>> resolved) {
-    perform(
-        (c, now) -> {
-          c.joining().expectSeeds();
-          seeds.add(c, now, resolved);
-        });
+    perform((c, now) -> {
+      c.joining().expectSeeds();
+      seeds.add(c, now, resolved);
+    });
   }
 
   /** Queues a task, blocking while the queue is full. */
@@ -98,14 +97,13 @@ final class MemberLoop implements TransportListener {
   /** Runs a function on the loop and waits for its result. */
   <T> T call(Function<MemberCore, T> function) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    put(
-        (c, now) -> {
-          try {
-            result.complete(function.apply(c));
-          } catch (RuntimeException e) {
-            result.completeExceptionally(e);
-          }
-        });
+    put((c, now) -> {
+      try {
+        result.complete(function.apply(c));
+      } catch (RuntimeException e) {
+        result.completeExceptionally(e);
+      }
+    });
     return await(result);
   }
 
@@ -117,20 +115,18 @@ final class MemberLoop implements TransportListener {
   void perform(Task task) {
     checkOpen();
     CompletableFuture<Optional<IllegalArgumentException>> outcome = new CompletableFuture<>();
-    put(
-        (c, now) -> {
-          try {
-            task.run(c, now);
-            outcome.complete(Optional.empty());
-          } catch (IllegalArgumentException refusal) {
-            outcome.complete(Optional.of(refusal));
-          }
-        });
+    put((c, now) -> {
+      try {
+        task.run(c, now);
+        outcome.complete(Optional.empty());
+      } catch (IllegalArgumentException refusal) {
+        outcome.complete(Optional.of(refusal));
+      }
+    });
     await(outcome)
-        .ifPresent(
-            refusal -> {
-              throw new IllegalArgumentException(refusal.getMessage(), refusal);
-            });
+        .ifPresent(refusal -> {
+          throw new IllegalArgumentException(refusal.getMessage(), refusal);
+        });
   }
 
   /** Starts an asynchronous operation, which fails if the loop stops. */
@@ -195,11 +191,10 @@ final class MemberLoop implements TransportListener {
   }
 
   private void runDue() {
-    run(
-        (c, now) -> {
-          c.runDue(now);
-          seeds.runDue(now, this::put);
-        });
+    run((c, now) -> {
+      c.runDue(now);
+      seeds.runDue(now, this::put);
+    });
   }
 
   private void run(Task task) {
@@ -226,11 +221,10 @@ final class MemberLoop implements TransportListener {
   @Override
   public void datagram(PeerAddress from, byte[] payload) {
     if (backlog.admit(payload)) {
-      put(
-          (c, now) -> {
-            backlog.taken(payload);
-            c.datagram(now, from, payload);
-          });
+      put((c, now) -> {
+        backlog.taken(payload);
+        c.datagram(now, from, payload);
+      });
     }
   }
 

@@ -127,12 +127,11 @@ public final class Membership implements AutoCloseable {
   public CompletableFuture<Void> joined(Duration timeout) {
     loop.checkOpen();
     long nanos = Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 4);
-    return loop.<Optional<String>>submit(
-            done ->
-                (core, now) -> {
-                  core.joining().await(now + nanos, done::complete);
-                  core.drain(now);
-                })
+    return loop.<Optional<String>>submit(done ->
+            (core, now) -> {
+              core.joining().await(now + nanos, done::complete);
+              core.drain(now);
+            })
         .thenAcceptAsync(
             Membership::throwIfPresent, task -> loop.runtime().spawn("weft-joined", task));
   }
@@ -187,11 +186,10 @@ public final class Membership implements AutoCloseable {
    * changes beyond as many again, and {@link #listenGaps} reports how many.
    */
   public void listen(Consumer<GossipEvent> listener) {
-    loop.call(
-        core -> {
-          listeners.add(listener, core.snapshot());
-          return true;
-        });
+    loop.call(core -> {
+      listeners.add(listener, core.snapshot());
+      return true;
+    });
   }
 
   /**
@@ -290,12 +288,11 @@ public final class Membership implements AutoCloseable {
    * rebuild whatever the events maintain, such as a cache. It runs on its own thread.
    */
   public void listenGaps(Consumer<EventGap> listener) {
-    loop.call(
-        core -> {
-          listeners.addForGaps(listener);
-          core.reportGapsTo(listeners::deliverGap);
-          return true;
-        });
+    loop.call(core -> {
+      listeners.addForGaps(listener);
+      core.reportGapsTo(listeners::deliverGap);
+      return true;
+    });
   }
 
   /**
@@ -349,11 +346,10 @@ public final class Membership implements AutoCloseable {
   public void answerAsync(
       String name, Function<Query, ? extends CompletionStage<byte @Nullable []>> handler) {
     QueryHandler running = new QueryHandler(handler, loop);
-    loop.call(
-        core -> {
-          core.handle(name, running);
-          return true;
-        });
+    loop.call(core -> {
+      core.handle(name, running);
+      return true;
+    });
   }
 
   /**
@@ -472,11 +468,10 @@ public final class Membership implements AutoCloseable {
   /** Returns whether the caller is a handler, whose response has yet to be sent. */
   private boolean announceLeave() {
     boolean inHandler = loop.departure().handlers.markLeaver();
-    loop.put(
-        (core, now) -> {
-          core.departure().begin(now, drainTimeout.toNanos());
-          core.drain(now);
-        });
+    loop.put((core, now) -> {
+      core.departure().begin(now, drainTimeout.toNanos());
+      core.drain(now);
+    });
     loop.runtime().await(loop.departure().left, leaveMillis);
     return inHandler;
   }

@@ -45,26 +45,23 @@ final class QueryHandler implements Predicate<Query> {
             "query",
             query.name(),
             () -> running.run(call, () -> application.apply(query)))
-        .whenComplete(
-            (payload, error) -> {
-              loop.runtime().trace("answer sent", query.name(), query.from(), payload);
-              result.complete(answer(query, payload));
-            });
+        .whenComplete((payload, error) -> {
+          loop.runtime().trace("answer sent", query.name(), query.from(), payload);
+          result.complete(answer(query, payload));
+        });
     if (!result.isDone()) { // a stage that never completes must not keep its permit
       var unused =
           result.completeOnTimeout(
               answer(query, null), query.timeoutMillis(), TimeUnit.MILLISECONDS);
     }
     var unused =
-        result.thenAccept(
-            answer -> {
-              permits.release();
-              loop.put(
-                  (core, now) -> {
-                    running.ended(call);
-                    core.step(now, answer);
-                  });
-            });
+        result.thenAccept(answer -> {
+          permits.release();
+          loop.put((core, now) -> {
+            running.ended(call);
+            core.step(now, answer);
+          });
+        });
   }
 
   private GossipInput answer(Query query, byte @Nullable [] payload) {

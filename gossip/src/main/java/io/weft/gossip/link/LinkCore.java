@@ -212,11 +212,10 @@ public final class LinkCore {
       seeds.values().stream()
           .filter(old -> old.failures > 0 && old.dialId < 0)
           .findFirst()
-          .ifPresent(
-              dead -> {
-                seeds.remove(dead.address);
-                plan.remove(dead);
-              });
+          .ifPresent(dead -> {
+            seeds.remove(dead.address);
+            plan.remove(dead);
+          });
     }
     if (seeds.containsKey(address) || seeds.size() >= MAX_SEEDS) {
       return;

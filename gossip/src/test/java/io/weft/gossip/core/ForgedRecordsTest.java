@@ -63,13 +63,12 @@ class ForgedRecordsTest {
         .get(VICTIM)
         .core
         .records("")
-        .forEach(
-            (owner, records) -> {
-              TreeMap<String, String> texts = new TreeMap<>();
-              records.forEach(
-                  (key, value) -> texts.put(key, new String(value, StandardCharsets.UTF_8)));
-              all.put(owner, texts);
-            });
+        .forEach((owner, records) -> {
+          TreeMap<String, String> texts = new TreeMap<>();
+          records.forEach(
+              (key, value) -> texts.put(key, new String(value, StandardCharsets.UTF_8)));
+          all.put(owner, texts);
+        });
     return all;
   }
 

@@ -137,17 +137,13 @@ class GossipCoreTest {
       cluster.seconds(30);
       assertThat(cluster.converged()).isTrue();
       assertThat(cluster.nodes)
-          .allSatisfy(
-              n ->
-                  assertThat(n.events)
-                      .filteredOn(
-                          e ->
-                              e instanceof GossipEvent.MemberSuspected
-                                  || e instanceof GossipEvent.MemberFailed)
-                      .allMatch(
-                          e ->
-                              e.member().id().equals(Cluster.id(4))
-                                  && e.member().generation() == 1));
+          .allSatisfy(n ->
+              assertThat(n.events)
+                  .filteredOn(e ->
+                      e instanceof GossipEvent.MemberSuspected
+                          || e instanceof GossipEvent.MemberFailed)
+                  .allMatch(
+                      e -> e.member().id().equals(Cluster.id(4)) && e.member().generation() == 1));
     }
   }
 
@@ -474,10 +470,9 @@ class GossipCoreTest {
     cluster.network.loseDatagrams(1.0);
     cluster.seconds(60);
     assertThat(cluster.nodes)
-        .allSatisfy(
-            n ->
-                assertThat(n.events.stream().filter(GossipEvent.MemberFailed.class::isInstance))
-                    .isEmpty());
+        .allSatisfy(n ->
+            assertThat(n.events.stream().filter(GossipEvent.MemberFailed.class::isInstance))
+                .isEmpty());
     assertThat(
             cluster.get(1).events.stream()
                 .filter(GossipEvent.MemberUpdated.class::isInstance)

@@ -179,11 +179,9 @@ final class HostileDatagrams {
     private int state() {
       int[] hash = {core.members().hashCode()};
       core.records("")
-          .forEach(
-              (owner, records) ->
-                  records.forEach(
-                      (key, value) ->
-                          hash[0] = 31 * (31 * hash[0] + key.hashCode()) + Arrays.hashCode(value)));
+          .forEach((owner, records) ->
+              records.forEach((key, value) ->
+                  hash[0] = 31 * (31 * hash[0] + key.hashCode()) + Arrays.hashCode(value)));
       return hash[0];
     }
 

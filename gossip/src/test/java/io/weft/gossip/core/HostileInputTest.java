@@ -107,15 +107,14 @@ class HostileInputTest {
           };
       core.step(now, input, out);
       core.members()
-          .forEach(
-              m -> {
-                long[] before =
-                    seen.put(m.id(), new long[] {m.generation(), m.incarnation(), m.version()});
-                if (before != null && before[0] == m.generation() && m.version() > 0) {
-                  assertThat(m.version()).isGreaterThanOrEqualTo(before[2]);
-                  assertThat(m.incarnation()).isGreaterThanOrEqualTo(before[1]);
-                }
-              });
+          .forEach(m -> {
+            long[] before =
+                seen.put(m.id(), new long[] {m.generation(), m.incarnation(), m.version()});
+            if (before != null && before[0] == m.generation() && m.version() > 0) {
+              assertThat(m.version()).isGreaterThanOrEqualTo(before[2]);
+              assertThat(m.incarnation()).isGreaterThanOrEqualTo(before[1]);
+            }
+          });
     }
   }
 }

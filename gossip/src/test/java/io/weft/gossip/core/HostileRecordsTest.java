@@ -55,11 +55,10 @@ class HostileRecordsTest {
     cluster.seconds(30);
     assertThat(cluster.get(4).read(3, "ep/short")).isNull();
     assertThat(cluster.get(4).events)
-        .noneMatch(
-            e ->
-                e instanceof GossipEvent.RecordChanged r
-                    && r.key().equals("ep/short")
-                    && r.value() != null);
+        .noneMatch(e ->
+            e instanceof GossipEvent.RecordChanged r
+                && r.key().equals("ep/short")
+                && r.value() != null);
   }
 
   /** The last of these deltas, with a base that its receiver has: what came between is gone. */

@@ -66,11 +66,10 @@ class UserTrafficTest {
       assertThat(seen.getFirst().event().ltime()).isEqualTo(1);
     }
     assertThat(cluster.get(3).events)
-        .anySatisfy(
-            e ->
-                assertThat(e)
-                    .isInstanceOfSatisfying(
-                        GossipEvent.Fired.class, f -> assertThat(f.ticket()).isEqualTo(7)));
+        .anySatisfy(e ->
+            assertThat(e)
+                .isInstanceOfSatisfying(
+                    GossipEvent.Fired.class, f -> assertThat(f.ticket()).isEqualTo(7)));
     // One that is fired where another was seen has a later time.
     cluster.get(9).fire("next");
     cluster.seconds(3);
@@ -380,10 +379,9 @@ class UserTrafficTest {
     for (int i = 0; i < 60; i++) {
       labels.put("" + (char) ('A' + i), "");
     }
-    assertThatThrownBy(
-            () ->
-                new GossipInput.Ask(
-                    0, "q", new byte[0], new QueryFilter(new TreeSet<>(), labels), 1_000))
+    assertThatThrownBy(() ->
+            new GossipInput.Ask(
+                0, "q", new byte[0], new QueryFilter(new TreeSet<>(), labels), 1_000))
         .hasMessageContaining("query 'q' has 541 bytes"); // each label takes 8 bytes more
     assertThatThrownBy(() -> new GossipInput.Ask(0, "q", new byte[0], QueryFilter.ALL, 60_001))
         .hasMessageContaining("the query timeout must be 1 to 60000 ms");
@@ -497,16 +495,15 @@ class UserTrafficTest {
     assertThat(result.answers()).isEqualTo(3);
     assertThat(result.responses()).allSatisfy(r -> assertThat(r.answer()).isEqualTo(most));
     assertThat(cluster.largestDatagram).isLessThanOrEqualTo(1_200);
-    assertThatThrownBy(
-            () ->
-                GossipInput.Answer.of(
-                    Stream.of(cluster.get(2).events)
-                        .flatMap(List::stream)
-                        .filter(GossipEvent.QuerySeen.class::isInstance)
-                        .map(e -> ((GossipEvent.QuerySeen) e).query())
-                        .findFirst()
-                        .orElseThrow(),
-                    new byte[Body.Reply.MAX_BYTES + 1]))
+    assertThatThrownBy(() ->
+            GossipInput.Answer.of(
+                Stream.of(cluster.get(2).events)
+                    .flatMap(List::stream)
+                    .filter(GossipEvent.QuerySeen.class::isInstance)
+                    .map(e -> ((GossipEvent.QuerySeen) e).query())
+                    .findFirst()
+                    .orElseThrow(),
+                new byte[Body.Reply.MAX_BYTES + 1]))
         .hasMessage("the response to query 'q' has 1025 bytes; at most 1024");
   }
 

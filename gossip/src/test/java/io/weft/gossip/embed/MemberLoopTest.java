@@ -71,10 +71,9 @@ class MemberLoopTest {
   @Test
   void loopFailureFailsPendingAndLaterCalls() {
     CompletableFuture<String> before = begun();
-    loop.put(
-        (core, now) -> {
-          throw new IllegalStateException("a defect");
-        });
+    loop.put((core, now) -> {
+      throw new IllegalStateException("a defect");
+    });
     String why = "this membership has failed: java.lang.IllegalStateException: a defect";
     assertThat(before).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining(why);
     assertThat(begun()).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining(why);

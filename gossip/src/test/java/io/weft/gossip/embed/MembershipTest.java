@@ -122,10 +122,9 @@ class MembershipTest {
     Membership second = start(member("second").seeds(addressOf(first)));
     Membership third = start(member("third").seeds(addressOf(second)));
     until(() -> alive(first) == 3 && alive(second) == 3 && alive(third) == 3);
-    until(
-        () ->
-            third.members().stream()
-                .anyMatch(m -> m.name().equals("first") && "web".equals(m.labels().get("role"))));
+    until(() ->
+        third.members().stream()
+            .anyMatch(m -> m.name().equals("first") && "web".equals(m.labels().get("role"))));
     assertThat(third.self().name()).isEqualTo("third");
   }
 
@@ -133,20 +132,18 @@ class MembershipTest {
   void anEventIsToldToAllListenersOnceAndWhatIsTooLongIsRefused() throws Exception {
     List<Membership> all = cluster(4);
     Queue<String> told = new ConcurrentLinkedQueue<>();
-    all.forEach(
-        m ->
-            m.listenEvents(
-                e ->
-                    told.add(
-                        m.self().name()
-                            + " "
-                            + e.fromName()
-                            + " "
-                            + e.name()
-                            + " "
-                            + new String(e.payload(), UTF_8)
-                            + " "
-                            + e.ltime())));
+    all.forEach(m ->
+        m.listenEvents(e ->
+            told.add(
+                m.self().name()
+                    + " "
+                    + e.fromName()
+                    + " "
+                    + e.name()
+                    + " "
+                    + new String(e.payload(), UTF_8)
+                    + " "
+                    + e.ltime())));
     assertThat(all.get(2).event("deploy", "v2".getBytes(UTF_8))).isEqualTo(1);
     until(() -> told.size() >= 4);
     assertThat(told)
@@ -200,11 +197,10 @@ class MembershipTest {
     // Long before the query would end by itself.
     assertThat(all.get(0).query("bad", new byte[0], QueryFilter.ALL, Duration.ofSeconds(60)))
         .succeedsWithin(Duration.ofSeconds(30))
-        .satisfies(
-            result -> {
-              assertThat(result.answers()).isZero();
-              assertThat(result.responses()).hasSize(2);
-            });
+        .satisfies(result -> {
+          assertThat(result.answers()).isZero();
+          assertThat(result.responses()).hasSize(2);
+        });
   }
 
   @Test
@@ -219,10 +215,8 @@ class MembershipTest {
         m -> until(() -> Arrays.equals(values(m, "http").getFirst(), "two".getBytes(UTF_8))));
     all.get(1).remove("http");
     all.forEach(m -> until(() -> values(m, "http").isEmpty()));
-    until(
-        () ->
-            told.stream()
-                .anyMatch(e -> e instanceof GossipEvent.RecordChanged r && r.value() == null));
+    until(() ->
+        told.stream().anyMatch(e -> e instanceof GossipEvent.RecordChanged r && r.value() == null));
   }
 
   @Test
@@ -238,12 +232,10 @@ class MembershipTest {
       labels.put("label-" + i, "v".repeat(GossipInput.MAX_LABEL_BYTES));
     }
     all.get(1).labels(labels);
-    all.forEach(
-        m ->
-            until(
-                () ->
-                    m.members().stream()
-                        .anyMatch(x -> x.name().equals("m1") && x.labels().equals(labels))));
+    all.forEach(m ->
+        until(() ->
+            m.members().stream()
+                .anyMatch(x -> x.name().equals("m1") && x.labels().equals(labels))));
     all.get(0).remove("large");
     all.forEach(m -> until(() -> values(m, "large").isEmpty()));
   }
@@ -263,14 +255,13 @@ class MembershipTest {
     until(() -> !values(all.get(0), "http").isEmpty());
     Queue<String> told = new ConcurrentLinkedQueue<>();
     all.get(0)
-        .listen(
-            event -> {
-              String what =
-                  event instanceof GossipEvent.RecordChanged r
-                      ? r.key() + "=" + (r.value() == null ? "" : new String(r.value(), UTF_8))
-                      : event.getClass().getSimpleName();
-              told.add(event.member().name() + " " + what);
-            });
+        .listen(event -> {
+          String what =
+              event instanceof GossipEvent.RecordChanged r
+                  ? r.key() + "=" + (r.value() == null ? "" : new String(r.value(), UTF_8))
+                  : event.getClass().getSimpleName();
+          told.add(event.member().name() + " " + what);
+        });
     until(() -> told.size() >= 3);
     assertThat(told)
         .containsSubsequence("m1 MemberJoined", "m1 http=one")
@@ -293,19 +284,17 @@ class MembershipTest {
     List<Membership> all = cluster(2);
     Queue<GossipEvent> told = new ConcurrentLinkedQueue<>();
     all.get(0)
-        .listen(
-            event -> {
-              throw new IllegalStateException("a listener's own fault");
-            });
+        .listen(event -> {
+          throw new IllegalStateException("a listener's own fault");
+        });
     all.get(0)
-        .listen(
-            event -> {
-              try {
-                Thread.sleep(TIMEOUT);
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        .listen(event -> {
+          try {
+            Thread.sleep(TIMEOUT);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     all.get(0).listen(told::add);
     all.get(1).put("http", "one".getBytes(UTF_8));
     until(() -> told.stream().anyMatch(e -> e instanceof GossipEvent.RecordChanged));
@@ -421,7 +410,8 @@ class MembershipTest {
     List<Member> members = start(member("web").label("zone", "a")).members();
     ObjectMapper mapper = new ObjectMapper();
     String json = mapper.writeValueAsString(members);
-    assertThat(mapper.readTree(json).at("/0/id").asString()).isEqualTo(members.getFirst().id().hex());
+    assertThat(mapper.readTree(json).at("/0/id").asString())
+        .isEqualTo(members.getFirst().id().hex());
     assertThat(mapper.readValue(json, Member[].class)).containsExactlyElementsOf(members);
   }
 

@@ -102,11 +102,10 @@ class RequestCoreTest {
   private void assertFailed(Reason reason, boolean mayHaveBeenDelivered) {
     assertThat(outcomes)
         .isNotEmpty()
-        .allMatch(
-            o ->
-                o instanceof Failure f
-                    && f.reason() == reason
-                    && f.mayHaveBeenDelivered() == mayHaveBeenDelivered);
+        .allMatch(o ->
+            o instanceof Failure f
+                && f.reason() == reason
+                && f.mayHaveBeenDelivered() == mayHaveBeenDelivered);
     outcomes.clear();
   }
 

@@ -67,12 +67,11 @@ class SocketRequestTest {
 
   private NodeId awaitMember(String name) throws Exception {
     CompletableFuture<NodeId> id = new CompletableFuture<>();
-    client.listen(
-        event -> {
-          if (event.member().name().equals(name)) {
-            id.complete(event.member().id());
-          }
-        });
+    client.listen(event -> {
+      if (event.member().name().equals(name)) {
+        id.complete(event.member().id());
+      }
+    });
     return id.get();
   }
 
@@ -268,16 +267,16 @@ class SocketRequestTest {
         Files.writeString(
             directory.resolve("Old.java"),
             """
-        void main(String[] args) throws Exception {
-          var secret = io.weft.security.secret.ClusterSecret.parse(args[0]);
-          var port = new io.weft.gossip.PeerAddress(InetAddress.getLoopbackAddress(), 0);
-          var builder = io.weft.gossip.embed.Membership.builder("old", secret);
-          try (var member = builder.bind(port).start()) {
-            PROGRAM
-            System.in.read();
-          }
-        }
-        """
+            void main(String[] args) throws Exception {
+              var secret = io.weft.security.secret.ClusterSecret.parse(args[0]);
+              var port = new io.weft.gossip.PeerAddress(InetAddress.getLoopbackAddress(), 0);
+              var builder = io.weft.gossip.embed.Membership.builder("old", secret);
+              try (var member = builder.bind(port).start()) {
+                PROGRAM
+                System.in.read();
+              }
+            }
+            """
                 .replace("PROGRAM", program));
     return Programs.command(
             System.getProperty("java.home") + "/bin/java",

@@ -103,11 +103,10 @@ public abstract class TransportContract {
     a.start(one);
     b.start(two);
     assertThat(
-            await(
-                () -> {
-                  a.sendDatagram(b.localAddress(), new byte[1200]);
-                  return two.has("datagram " + a.localAddress() + " 1200");
-                }))
+            await(() -> {
+              a.sendDatagram(b.localAddress(), new byte[1200]);
+              return two.has("datagram " + a.localAddress() + " 1200");
+            }))
         .isTrue();
   }
 

@@ -155,12 +155,11 @@ public final class BandwidthManager implements Manager, AutoCloseable {
       public ApplyReport apply(DesiredState desired, ReconcileDepth depth) {
         return ApplyReport.UNCHANGED.and(
             unlimited.entrySet().stream()
-                .filter(
-                    port ->
-                        limitsByPort.containsKey(port.getKey())
-                            && host.link(port.getKey())
-                                .filter(link -> link.master() == null)
-                                .isPresent())
+                .filter(port ->
+                    limitsByPort.containsKey(port.getKey())
+                        && host.link(port.getKey())
+                            .filter(link -> link.master() == null)
+                            .isPresent())
                 .map(port -> new ApplyFailure(port.getKey(), port.getValue()))
                 .toList());
       }
@@ -206,20 +205,18 @@ public final class BandwidthManager implements Manager, AutoCloseable {
     var before = portsByVni;
     portsByVni = new TreeMap<>();
     desired.networks().forEach(network -> portsByVni.put(network.vni(), network.portsByDevice()));
-    before.forEach(
-        (vni, ports) -> {
-          if (!portsByVni.containsKey(vni)) {
-            ports.keySet().forEach(name -> limitsByPort = limitsByPort.without(name));
-          }
-        });
-    portsByVni.forEach(
-        (vni, ports) ->
-            ports.diff(
-                before.getOrDefault(vni, PersistentMap.empty()),
-                (name, _, port) -> {
-                  Bandwidth limits = port == null ? Bandwidth.UNLIMITED : port.bandwidth();
-                  limitsByPort = limitsByPort.with(name, limits.isLimited() ? limits : null);
-                }));
+    before.forEach((vni, ports) -> {
+      if (!portsByVni.containsKey(vni)) {
+        ports.keySet().forEach(name -> limitsByPort = limitsByPort.without(name));
+      }
+    });
+    portsByVni.forEach((vni, ports) ->
+        ports.diff(
+            before.getOrDefault(vni, PersistentMap.empty()),
+            (name, _, port) -> {
+              Bandwidth limits = port == null ? Bandwidth.UNLIMITED : port.bandwidth();
+              limitsByPort = limitsByPort.with(name, limits.isLimited() ? limits : null);
+            }));
   }
 
   private boolean isIntact(Budget budget) {

@@ -107,19 +107,17 @@ public final class FilterResolver {
     Map<PortRange, List<IpPrefix>> byNumber = new LinkedHashMap<>();
     network
         .addresses()
-        .forEach(
-            (ip, owner) -> {
-              if (selects(rule, owner)
-                  || rule.blocks().stream().anyMatch(block -> block.contains(IpAddress.of(ip)))) {
-                named
-                    .resolve(owner.namedPorts())
-                    .ifPresent(
-                        number ->
-                            byNumber
-                                .computeIfAbsent(number, _ -> new ArrayList<>())
-                                .add(IpPrefix.host(ip)));
-              }
-            });
+        .forEach((ip, owner) -> {
+          if (selects(rule, owner)
+              || rule.blocks().stream().anyMatch(block -> block.contains(IpAddress.of(ip)))) {
+            named
+                .resolve(owner.namedPorts())
+                .ifPresent(number ->
+                    byNumber
+                        .computeIfAbsent(number, _ -> new ArrayList<>())
+                        .add(IpPrefix.host(ip)));
+          }
+        });
     return byNumber.entrySet().stream()
         .map(e -> new Allowance(e.getValue(), List.of(e.getKey())))
         .toList();
@@ -131,15 +129,14 @@ public final class FilterResolver {
     List<IpPrefix> others = new ArrayList<>();
     network
         .addresses()
-        .forEach(
-            (ip, owner) -> {
-              if (selects(rule, owner)) {
-                found.add(IpPrefix.host(ip));
-                granted.addAll(owner.allowed());
-              } else {
-                others.add(IpPrefix.host(ip));
-              }
-            });
+        .forEach((ip, owner) -> {
+          if (selects(rule, owner)) {
+            found.add(IpPrefix.host(ip));
+            granted.addAll(owner.allowed());
+          } else {
+            others.add(IpPrefix.host(ip));
+          }
+        });
     Stream.concat(
             rule.blocks().stream(), granted.stream().map(prefix -> new IpBlock(prefix, others)))
         .flatMap(IpBlock::prefixes)

@@ -106,10 +106,8 @@ final class FilterTable {
    */
   int device() {
     return EndpointInterface.find(inside, port.mac())
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "no interface in the namespace has the MAC " + port.mac()))
+        .orElseThrow(() ->
+            new IllegalStateException("no interface in the namespace has the MAC " + port.mac()))
         .index();
   }
 
@@ -215,9 +213,8 @@ final class FilterTable {
               .jump(ports);
         }
       }
-      byFamily.forEach(
-          (ipv6, addresses) ->
-              rule.apply(chain).family(ipv6).oneOf(peer.apply(ipv6), addresses).jump(ports));
+      byFamily.forEach((ipv6, addresses) ->
+          rule.apply(chain).family(ipv6).oneOf(peer.apply(ipv6), addresses).jump(ports));
     }
   }
 }

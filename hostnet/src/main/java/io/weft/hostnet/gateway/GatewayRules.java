@@ -84,18 +84,13 @@ record GatewayRules(
   void admitQueries(Ruleset table) {
     String chain = chain(table, "queries");
     table.rule(chain).inByName(DeviceNames.BRIDGE).leave();
-    dnsClients.forEach(
-        (protocol, blocks) -> {
-          for (IpBlock block : blocks.stream().filter(b -> !b.cidr().isIpv6()).toList()) {
-            RuleWriter query =
-                table
-                    .rule(chain)
-                    .family(false)
-                    .protocol(protocol)
-                    .inConntrackZone(KernelIds.ZONE_DNS);
-            query.within(Field.source(false), block.cidr(), block.except()).accept();
-          }
-        });
+    dnsClients.forEach((protocol, blocks) -> {
+      for (IpBlock block : blocks.stream().filter(b -> !b.cidr().isIpv6()).toList()) {
+        RuleWriter query =
+            table.rule(chain).family(false).protocol(protocol).inConntrackZone(KernelIds.ZONE_DNS);
+        query.within(Field.source(false), block.cidr(), block.except()).accept();
+      }
+    });
     for (IpPrefix subnet : gateway.subnets()) {
       lans(false, subnet).forEach(lan -> table.rule(INPUT).from(lan).to(subnet).jump(chain));
     }

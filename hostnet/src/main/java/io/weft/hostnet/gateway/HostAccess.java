@@ -141,17 +141,14 @@ public final class HostAccess implements Manager {
 
   private Set<Integer> selectedIn(DesiredState desired) {
     return desired.policy().networks().stream()
-        .filter(
-            network ->
-                !network.policies().isEmpty()
-                    && host.snapshot().links().containsKey(DeviceNames.exposed(network.vni())))
-        .filter(
-            network ->
-                network.ports().values().stream()
-                    .anyMatch(
-                        port ->
-                            port.port().workload().kind() == LocalWorkload.Kind.HOST
-                                && network.filtersPublished(port)))
+        .filter(network ->
+            !network.policies().isEmpty()
+                && host.snapshot().links().containsKey(DeviceNames.exposed(network.vni())))
+        .filter(network ->
+            network.ports().values().stream()
+                .anyMatch(port ->
+                    port.port().workload().kind() == LocalWorkload.Kind.HOST
+                        && network.filtersPublished(port)))
         .map(FilterNetwork::vni)
         .collect(Collectors.toSet());
   }

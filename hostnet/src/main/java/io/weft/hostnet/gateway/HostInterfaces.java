@@ -105,14 +105,13 @@ public final class HostInterfaces implements Manager {
     List<IpPrefix> own = new ArrayList<>();
     network
         .addresses()
-        .forEach(
-            (ip, owner) -> {
-              if (port.port().endpointId().equals(owner.localId())) {
-                routing.subnets().stream()
-                    .filter(subnet -> subnet.contains(IpAddress.of(ip)))
-                    .forEach(subnet -> own.add(new IpPrefix(ip, subnet.length())));
-              }
-            });
+        .forEach((ip, owner) -> {
+          if (port.port().endpointId().equals(owner.localId())) {
+            routing.subnets().stream()
+                .filter(subnet -> subnet.contains(IpAddress.of(ip)))
+                .forEach(subnet -> own.add(new IpPrefix(ip, subnet.length())));
+          }
+        });
     return own;
   }
 
@@ -129,10 +128,9 @@ public final class HostInterfaces implements Manager {
       return derive(inside.addresses().stream().map(InterfaceAddress::prefix), ipv6)
           .filter(
               own -> host.addresses().stream().noneMatch(a -> a.prefix().equals(own.getFirst())))
-          .orElseThrow(
-              () ->
-                  new KernelException(
-                      KernelException.Kind.NOT_FOUND, link.name() + " has lost its address"));
+          .orElseThrow(() ->
+              new KernelException(
+                  KernelException.Kind.NOT_FOUND, link.name() + " has lost its address"));
     }
   }
 

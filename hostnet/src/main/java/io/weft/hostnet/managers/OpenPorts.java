@@ -96,25 +96,22 @@ public final class OpenPorts {
             Stream.of(DeviceNames.gateway(port.endpointId())),
             sidePorts.apply(port.endpointId()).stream())
         .filter(name -> kernel.link(name).filter(LinkState::up).isPresent())
-        .forEach(
-            name -> {
-              mayHaveClosed = true;
-              kernel.changeAll(
-                  List.of(
-                      new KernelChange.SetAlias(name, alias), new KernelChange.SetUp(name, false)));
-            });
+        .forEach(name -> {
+          mayHaveClosed = true;
+          kernel.changeAll(
+              List.of(new KernelChange.SetAlias(name, alias), new KernelChange.SetUp(name, false)));
+        });
   }
 
   private void reconnect() {
     if (mayHaveClosed) {
       kernel.snapshot().links().values().stream()
           .filter(link -> link.alias().equals(CLOSED))
-          .forEach(
-              link ->
-                  kernel.changeAll(
-                      List.of(
-                          new KernelChange.SetUp(link.name(), true),
-                          new KernelChange.SetAlias(link.name(), ""))));
+          .forEach(link ->
+              kernel.changeAll(
+                  List.of(
+                      new KernelChange.SetUp(link.name(), true),
+                      new KernelChange.SetAlias(link.name(), ""))));
       mayHaveClosed = false;
     }
   }

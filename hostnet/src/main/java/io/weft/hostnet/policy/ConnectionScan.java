@@ -25,18 +25,17 @@ final class ConnectionScan {
 
   ConnectionScan(Conntrack conntrack, Set<InetAddress> destinations) {
     done =
-        conntrack.scan(
-            entry -> {
-              InetAddress destination = entry.translatedDestination().ip();
-              if (destinations.contains(destination)) {
-                boolean open =
-                    entry.protocol() != Protocols.TCP
-                        || (entry.tcpState() >= SYN_RECV && entry.tcpState() <= CLOSE_WAIT);
-                clients
-                    .computeIfAbsent(destination, _ -> new HashSet<>())
-                    .add(new Client(IpAddress.of(entry.source().ip()), open));
-              }
-            });
+        conntrack.scan(entry -> {
+          InetAddress destination = entry.translatedDestination().ip();
+          if (destinations.contains(destination)) {
+            boolean open =
+                entry.protocol() != Protocols.TCP
+                    || (entry.tcpState() >= SYN_RECV && entry.tcpState() <= CLOSE_WAIT);
+            clients
+                .computeIfAbsent(destination, _ -> new HashSet<>())
+                .add(new Client(IpAddress.of(entry.source().ip()), open));
+          }
+        });
   }
 
   /** Tests whether one of the sources has a connection to an address. Valid once it is done. */

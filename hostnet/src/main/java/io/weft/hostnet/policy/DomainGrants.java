@@ -147,17 +147,14 @@ public final class DomainGrants {
   /** Whether the endpoints are planned, and no policy selects any of them for egress. */
   public synchronized boolean isOpen(List<String> endpointIds) {
     return endpointIds.stream()
-        .allMatch(
-            id ->
-                networkOf(id)
-                    .filter(
-                        n ->
-                            n.known()
-                                && n.selecting(
-                                        Objects.requireNonNull(n.ports().get(id)),
-                                        PolicyDirection.EGRESS)
-                                    .isEmpty())
-                    .isPresent());
+        .allMatch(id ->
+            networkOf(id)
+                .filter(n ->
+                    n.known()
+                        && n.selecting(
+                                Objects.requireNonNull(n.ports().get(id)), PolicyDirection.EGRESS)
+                            .isEmpty())
+                .isPresent());
   }
 
   private Optional<FilterNetwork> networkOf(String endpointId) {
@@ -212,9 +209,8 @@ public final class DomainGrants {
     restoreOnce(desired);
     return desired.networks().stream()
         .filter(DomainGrants::hasDomainRules)
-        .anyMatch(
-            network ->
-                network.ports().values().stream().anyMatch(port -> hasClaimsFor(network, port)));
+        .anyMatch(network ->
+            network.ports().values().stream().anyMatch(port -> hasClaimsFor(network, port)));
   }
 
   private boolean hasClaimsFor(FilterNetwork network, FilterNetwork.Port port) {
@@ -245,11 +241,10 @@ public final class DomainGrants {
   private Stream<DnsGrant> received(String endpointId) {
     EndpointGrants grants = endpoints.get(endpointId);
     return stored(endpointId)
-        .filter(
-            grant ->
-                grants == null
-                    || !grant.name().endsWith(CLAIM)
-                    || !grants.allows(withoutMark(grant).name()))
+        .filter(grant ->
+            grants == null
+                || !grant.name().endsWith(CLAIM)
+                || !grants.allows(withoutMark(grant).name()))
         .map(DomainGrants::withoutMark)
         .distinct();
   }
@@ -355,17 +350,15 @@ public final class DomainGrants {
       next.put(network.vni(), cache);
       network
           .ports()
-          .forEach(
-              (id, port) -> {
-                Allowlist list =
-                    network.known() ? allowlistOf(cache, network, port) : Allowlist.NONE;
-                if (network.known() ? !list.byPattern().isEmpty() : isRestricted(id)) {
-                  EndpointGrants grants = grantsOf(id);
-                  grants.setRestricted(true);
-                  grants.update(list, devices.apply(id));
-                  withoutRules.remove(id);
-                }
-              });
+          .forEach((id, port) -> {
+            Allowlist list = network.known() ? allowlistOf(cache, network, port) : Allowlist.NONE;
+            if (network.known() ? !list.byPattern().isEmpty() : isRestricted(id)) {
+              EndpointGrants grants = grantsOf(id);
+              grants.setRestricted(true);
+              grants.update(list, devices.apply(id));
+              withoutRules.remove(id);
+            }
+          });
     }
     for (String id : withoutRules) {
       if (networkOf(id).isEmpty()) {
@@ -390,16 +383,15 @@ public final class DomainGrants {
       }
       network
           .ports()
-          .forEach(
-              (id, port) -> {
-                EndpointGrants grants = endpoints.get(id);
-                if (grants != null
-                    && !grants.isRestricted()
-                    && grants.hasExpired(now)
-                    && !Allowlist.of(network, port).byPattern().isEmpty()) {
-                  due.put(port, grants.beginScan(now).toList());
-                }
-              });
+          .forEach((id, port) -> {
+            EndpointGrants grants = endpoints.get(id);
+            if (grants != null
+                && !grants.isRestricted()
+                && grants.hasExpired(now)
+                && !Allowlist.of(network, port).byPattern().isEmpty()) {
+              due.put(port, grants.beginScan(now).toList());
+            }
+          });
     }
     return due;
   }
@@ -464,13 +456,12 @@ public final class DomainGrants {
     Map<String, List<InetAddress>> due = new TreeMap<>();
     // Without a policy, conntrack may not see a connection, so grants expire only to make room.
     boolean crowded = all && countDormant() > MAX_DORMANT_PER_HOST / 2;
-    endpoints.forEach(
-        (id, grants) -> {
-          if (grants.needsSweep(now)
-              || (all && grants.size() > 0 && (crowded || grants.isRestricted()))) {
-            due.put(id, grants.beginScan(now).toList());
-          }
-        });
+    endpoints.forEach((id, grants) -> {
+      if (grants.needsSweep(now)
+          || (all && grants.size() > 0 && (crowded || grants.isRestricted()))) {
+        due.put(id, grants.beginScan(now).toList());
+      }
+    });
     return due;
   }
 

@@ -22,10 +22,9 @@ public final class DropCounters {
     if (kernel.bridgeTables()) {
       Stream.of(PolicyTables.OWNED, PolicyTables.PLAIN)
           .flatMap(name -> Stream.of(Table.bridge(name), Table.inet(name)))
-          .forEach(
-              table ->
-                  TableCounters.read(table)
-                      .forEach((name, count) -> counters.packets.merge(name, count, Long::sum)));
+          .forEach(table ->
+              TableCounters.read(table)
+                  .forEach((name, count) -> counters.packets.merge(name, count, Long::sum)));
     }
     return counters;
   }

@@ -143,12 +143,11 @@ final class Elements {
     Set<String> groups = new HashSet<>();
     before
         .ports()
-        .forEach(
-            (id, port) -> {
-              if (now.ports().containsKey(id)) {
-                groups.addAll(port.identity().groups());
-              }
-            });
+        .forEach((id, port) -> {
+          if (now.ports().containsKey(id)) {
+            groups.addAll(port.identity().groups());
+          }
+        });
     return !selecting(groups, before).equals(selecting(groups, now));
   }
 
@@ -195,15 +194,14 @@ final class Elements {
       eachAddress(ip, owner, peers, (set, key) -> out.accept(SetElement.of(set, key)));
       if (owner.localId() == null) {
         RemoteMember.key(group)
-            .ifPresent(
-                id -> {
-                  out.accept(SetElement.of(SetNames.members(vni), owner.mac().octets(), id));
-                  eachAddress(
-                      ip,
-                      owner,
-                      SetNames.members(vni),
-                      (set, key) -> out.accept(SetElement.of(set, key, id)));
-                });
+            .ifPresent(id -> {
+              out.accept(SetElement.of(SetNames.members(vni), owner.mac().octets(), id));
+              eachAddress(
+                  ip,
+                  owner,
+                  SetNames.members(vni),
+                  (set, key) -> out.accept(SetElement.of(set, key, id)));
+            });
       }
       // VRRP for IPv6 sends from it, and the MAC's former owner may have been such a router.
       if (!owner.allowed().isEmpty() || group.equals(FilterNetwork.UNCONFIRMED)) {
@@ -212,13 +210,12 @@ final class Elements {
     }
     owner
         .namedPorts()
-        .forEach(
-            (name, port) ->
-                eachAddress(
-                    ip,
-                    owner,
-                    SetNames.peerPort(vni, name),
-                    (set, key) -> out.accept(withPort(set, key, port))));
+        .forEach((name, port) ->
+            eachAddress(
+                ip,
+                owner,
+                SetNames.peerPort(vni, name),
+                (set, key) -> out.accept(withPort(set, key, port))));
     if (owner.localId() != null) {
       byte[] device = SetElement.device(DeviceNames.port(owner.localId()));
       eachAddress(

@@ -169,10 +169,9 @@ final class EndpointGrants {
     GrantRecords.encode(id, grant, expiry, entries.isEmpty(), elements::add);
     for (Allowlist.Entry entry : entries) {
       String set = SetNames.family(entry.set(), grant.address() instanceof Inet6Address);
-      devices.forEach(
-          device ->
-              elements.add(
-                  SetElement.of(set, SetElement.device(device), grant.address().getAddress())));
+      devices.forEach(device ->
+          elements.add(
+              SetElement.of(set, SetElement.device(device), grant.address().getAddress())));
     }
     elements.forEach(contents::add);
     String pattern = entries.isEmpty() ? "" : entries.getFirst().domain().pattern();
@@ -201,14 +200,13 @@ final class EndpointGrants {
     List<DnsGrant> raced = removed.stream().filter(grant -> open.test(grant.address())).toList();
     removed.clear();
     new LinkedHashMap<>(leases)
-        .forEach(
-            (grant, lease) -> {
-              if (used.test(grant.address())) {
-                extend(grant, until);
-              } else if (lease.expiry() - now < 0) {
-                retire(grant);
-              }
-            });
+        .forEach((grant, lease) -> {
+          if (used.test(grant.address())) {
+            extend(grant, until);
+          } else if (lease.expiry() - now < 0) {
+            retire(grant);
+          }
+        });
     if (size() > HIGH_WATER) {
       // A grant that must stay is not made up for with those of other names.
       evictionOrder()

@@ -51,12 +51,11 @@ final class GrantRecords {
     found.stream()
         .filter(element -> element.set().equals(NAMES))
         .sorted(Comparator.comparing(SetElement::key))
-        .forEach(
-            chunk ->
-                names.merge(
-                    ByteBuffer.wrap(chunk.bytes(), 0, DIGEST_BYTES),
-                    chunk.key().substring(BLOCK.bytes()).replace("\0", ""),
-                    String::concat));
+        .forEach(chunk ->
+            names.merge(
+                ByteBuffer.wrap(chunk.bytes(), 0, DIGEST_BYTES),
+                chunk.key().substring(BLOCK.bytes()).replace("\0", ""),
+                String::concat));
     for (SetElement element : found) {
       if (element.set().equals(OWNERS)) {
         byOwner.putIfAbsent(element, new LinkedHashMap<>());

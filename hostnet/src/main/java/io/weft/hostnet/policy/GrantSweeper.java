@@ -151,11 +151,10 @@ final class GrantSweeper {
   private List<IpPrefix> sourcesOf(String endpointId, Map<String, List<IpPrefix>> sources) {
     // A port without a source check can have any address.
     return devices.apply(endpointId).stream()
-        .flatMap(
-            device ->
-                sources.containsKey(device) || DeviceNames.isGateway(device)
-                    ? sources.getOrDefault(device, List.of()).stream()
-                    : IpBlock.ANY.stream().map(IpBlock::cidr))
+        .flatMap(device ->
+            sources.containsKey(device) || DeviceNames.isGateway(device)
+                ? sources.getOrDefault(device, List.of()).stream()
+                : IpBlock.ANY.stream().map(IpBlock::cidr))
         .toList();
   }
 

@@ -171,11 +171,10 @@ public final class HostFilter {
     desired.networks().stream()
         .filter(sets::hasUnconfirmed)
         .flatMap(network -> elements.remotes(network.vni()).omitted().stream())
-        .forEach(
-            name ->
-                action.accept(
-                    name,
-                    "it admits this host's new endpoints only once every peer has confirmed them, because remote endpoints have too many distinct rules"));
+        .forEach(name ->
+            action.accept(
+                name,
+                "it admits this host's new endpoints only once every peer has confirmed them, because remote endpoints have too many distinct rules"));
   }
 
   void setTime(long nowNanos) {
@@ -309,13 +308,10 @@ public final class HostFilter {
     return new ApplyReport(
         List.of(),
         desired.networks().stream()
-            .flatMap(
-                network ->
-                    network.ports().values().stream().filter(port -> affected.test(network, port)))
-            .map(
-                port ->
-                    new ApplyFailure(
-                        port.port().deviceName(), "policy cannot be enforced: " + cause))
+            .flatMap(network ->
+                network.ports().values().stream().filter(port -> affected.test(network, port)))
+            .map(port ->
+                new ApplyFailure(port.port().deviceName(), "policy cannot be enforced: " + cause))
             .toList());
   }
 }

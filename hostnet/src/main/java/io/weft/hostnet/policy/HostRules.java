@@ -75,14 +75,13 @@ final class HostRules {
       policy.networks().stream()
           .flatMap(network -> network.ports().values().stream())
           .filter(port -> filters.containsKey(DesiredPolicy.containerOf(port)))
-          .forEach(
-              port ->
-                  ofPort(
-                      port.port(),
-                      filters.getOrDefault(DesiredPolicy.containerOf(port), List.of()),
-                      side,
-                      lists,
-                      found));
+          .forEach(port ->
+              ofPort(
+                  port.port(),
+                  filters.getOrDefault(DesiredPolicy.containerOf(port), List.of()),
+                  side,
+                  lists,
+                  found));
     }
     elements.replace("host", found);
     checks = List.copyOf(lists.values());
@@ -116,11 +115,10 @@ final class HostRules {
         byte[] bound = mapping.host().boundTo().map(IpAddress::toBytes).orElse(new byte[0]);
         Protocols.FAMILIES.stream()
             .filter(mapping.host()::hasFamily)
-            .forEach(
-                ipv6 ->
-                    out.add(
-                        Elements.withPort(
-                            ports(clients, ipv6, bound.length > 0).name(), bound, called)));
+            .forEach(ipv6 ->
+                out.add(
+                    Elements.withPort(
+                        ports(clients, ipv6, bound.length > 0).name(), bound, called)));
       }
     }
   }

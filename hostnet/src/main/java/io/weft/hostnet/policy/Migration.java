@@ -88,10 +88,8 @@ final class Migration {
   List<SetElement> exemptions(DesiredPolicy desired, boolean settled) {
     return filters.stream()
         .filter(filter -> isExempt(filter, desired, settled))
-        .map(
-            filter ->
-                SetElement.of(
-                    SetNames.MIGRATING, SetElement.device(filter.port().port().deviceName())))
+        .map(filter ->
+            SetElement.of(SetNames.MIGRATING, SetElement.device(filter.port().port().deviceName())))
         .toList();
   }
 

@@ -33,17 +33,13 @@ public record OwnAddresses(Set<IpAddress> all, List<IpPrefix> onBridges, Set<IpA
     Set<String> bridges = new HashSet<>(Set.of(DeviceNames.DOCKER_BRIDGE));
     side.owners()
         .keySet()
-        .forEach(
-            port ->
-                Optional.ofNullable(links.get(port))
-                    .map(LinkState::master)
-                    .ifPresent(bridges::add));
+        .forEach(port ->
+            Optional.ofNullable(links.get(port)).map(LinkState::master).ifPresent(bridges::add));
     List<InterfaceAddress> own =
         host.addresses().stream()
-            .filter(
-                address ->
-                    DeviceNames.vniOfBridge(address.device()).isEmpty()
-                        && DeviceNames.vniOfExposed(address.device()).isEmpty())
+            .filter(address ->
+                DeviceNames.vniOfBridge(address.device()).isEmpty()
+                    && DeviceNames.vniOfExposed(address.device()).isEmpty())
             .toList();
     return new OwnAddresses(
         own.stream().map(address -> address.prefix().ip()).collect(Collectors.toSet()),
@@ -52,10 +48,9 @@ public record OwnAddresses(Set<IpAddress> all, List<IpPrefix> onBridges, Set<IpA
             .map(InterfaceAddress::prefix)
             .toList(),
         own.stream()
-            .filter(
-                address ->
-                    bridges.contains(address.device())
-                        || ENGINE_BRIDGE.matcher(address.device()).matches())
+            .filter(address ->
+                bridges.contains(address.device())
+                    || ENGINE_BRIDGE.matcher(address.device()).matches())
             .map(address -> address.prefix().ip())
             .collect(Collectors.toSet()));
   }

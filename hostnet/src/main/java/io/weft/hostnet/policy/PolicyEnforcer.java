@@ -122,19 +122,16 @@ public final class PolicyEnforcer {
   /** Refuses the Docker containers with egress rules, which docker_gwbridge would lead around. */
   private List<ApplyFailure> unfilterable(DesiredPolicy desired) {
     return desired.networks().stream()
-        .flatMap(
-            network ->
-                network.ports().values().stream()
-                    .filter(
-                        port ->
-                            port.port().workload().kind() == LocalWorkload.Kind.DOCKER
-                                && !network.selecting(port, PolicyDirection.EGRESS).isEmpty()))
-        .map(
-            port ->
-                new ApplyFailure(
-                    port.port().deviceName(),
-                    "this kernel cannot filter a Docker container's outside traffic; "
-                        + kernel.weakness().orElseThrow().remedy()))
+        .flatMap(network ->
+            network.ports().values().stream()
+                .filter(port ->
+                    port.port().workload().kind() == LocalWorkload.Kind.DOCKER
+                        && !network.selecting(port, PolicyDirection.EGRESS).isEmpty()))
+        .map(port ->
+            new ApplyFailure(
+                port.port().deviceName(),
+                "this kernel cannot filter a Docker container's outside traffic; "
+                    + kernel.weakness().orElseThrow().remedy()))
         .toList();
   }
 
@@ -164,16 +161,14 @@ public final class PolicyEnforcer {
         rejected.isEmpty() ? List.<FilterNetwork>of() : budget.fitted().networks()) {
       network
           .ports()
-          .forEach(
-              (id, port) ->
-                  network.policies().stream()
-                      .filter(
-                          policy ->
-                              rejected.contains(policy.name())
-                                  && port.identity().groups().contains(policy.group()))
-                      .map(FilterPolicy::name)
-                      .distinct()
-                      .forEach(name -> missing.merge(id, name, (a, b) -> a + "," + b)));
+          .forEach((id, port) ->
+              network.policies().stream()
+                  .filter(policy ->
+                      rejected.contains(policy.name())
+                          && port.identity().groups().contains(policy.group()))
+                  .map(FilterPolicy::name)
+                  .distinct()
+                  .forEach(name -> missing.merge(id, name, (a, b) -> a + "," + b)));
     }
     budget.closed().forEach(id -> missing.put(id, "*"));
     return missing;
@@ -232,10 +227,9 @@ public final class PolicyEnforcer {
       }
     }
     kernel =
-        kernel.refresh(
-            () ->
-                state.policy().networks().stream()
-                    .anyMatch(n -> host.link(DeviceNames.SERVICES + n.vni()).isPresent()));
+        kernel.refresh(() ->
+            state.policy().networks().stream()
+                .anyMatch(n -> host.link(DeviceNames.SERVICES + n.vni()).isPresent()));
   }
 
   /** Whether to apply again although neither the plan nor a notification asks for it. */

@@ -101,14 +101,10 @@ final class PolicyTables {
   }
 
   private void render(Layout desired, boolean gatewaysMarked) {
-    plain.forEach(
-        copy ->
-            copy.rules =
-                BaseChains.render(copy.rules.table(), parts, desired, false, gatewaysMarked));
-    owned.forEach(
-        copy ->
-            copy.rules =
-                BaseChains.render(copy.rules.table(), parts, desired, true, gatewaysMarked));
+    plain.forEach(copy ->
+        copy.rules = BaseChains.render(copy.rules.table(), parts, desired, false, gatewaysMarked));
+    owned.forEach(copy ->
+        copy.rules = BaseChains.render(copy.rules.table(), parts, desired, true, gatewaysMarked));
     parts.evictUnused();
   }
 

@@ -118,12 +118,10 @@ final class PreviousRun {
     }
     return network.ports().keySet().stream()
         .flatMap(id -> Stream.of(DeviceNames.port(id), DeviceNames.gateway(id)))
-        .flatMap(
-            device ->
-                Stream.of(PolicyDirection.values())
-                    .map(
-                        direction ->
-                            SetElement.of(SetNames.isolated(direction), SetElement.device(device))))
+        .flatMap(device ->
+            Stream.of(PolicyDirection.values())
+                .map(direction ->
+                    SetElement.of(SetNames.isolated(direction), SetElement.device(device))))
         .filter(local::contains)
         .toList();
   }

@@ -182,9 +182,8 @@ final class PublishedSets {
 
   private static Stream<String> selectedSets(List<DesiredPolicy.Endpoint> filtering) {
     return filtering.stream()
-        .flatMap(
-            each ->
-                each.network().selecting(each.port(), PolicyDirection.INGRESS).stream()
-                    .map(policy -> selected(each.network().vni(), policy)));
+        .flatMap(each ->
+            each.network().selecting(each.port(), PolicyDirection.INGRESS).stream()
+                .map(policy -> selected(each.network().vni(), policy)));
   }
 }

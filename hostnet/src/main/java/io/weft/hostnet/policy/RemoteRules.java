@@ -118,11 +118,10 @@ final class RemoteRules {
         chain,
         checks.stream()
             .flatMap(check -> check.rules().stream())
-            .map(
-                r ->
-                    r.namedPorts().isEmpty()
-                        ? r
-                        : new FilterPolicy.Rule(r.groups(), r.blocks(), List.of(), List.of()))
+            .map(r ->
+                r.namedPorts().isEmpty()
+                    ? r
+                    : new FilterPolicy.Rule(r.groups(), r.blocks(), List.of(), List.of()))
             .toList(),
         Protocols.FAMILIES);
     rules.rule(chain).jump(shared.drop);

@@ -157,11 +157,9 @@ final class RoutedEgress {
             .flatMap(n -> Stream.ofNullable(n.addresses().get(ip)))
             .flatMap(owner -> Stream.ofNullable(owner.localId()))
             .flatMap(id -> setsOf(policy, id, PolicyDirection.EGRESS, ISOLATED))
-            .forEach(
-                set ->
-                    out.add(
-                        SetElement.of(
-                            SetNames.family(set, own.prefix().isIpv6()), ip.getAddress())));
+            .forEach(set ->
+                out.add(
+                    SetElement.of(SetNames.family(set, own.prefix().isIpv6()), ip.getAddress())));
       }
     }
   }
@@ -199,12 +197,11 @@ final class RoutedEgress {
 
   private static Map<String, List<String>> portsBySibling(Map<String, RoutedEndpoint> containers) {
     Map<String, List<String>> ports = new TreeMap<>();
-    containers.forEach(
-        (id, endpoint) -> {
-          for (String sibling : endpoint.siblings()) {
-            ports.computeIfAbsent(sibling, _ -> new ArrayList<>()).add(DeviceNames.port(id));
-          }
-        });
+    containers.forEach((id, endpoint) -> {
+      for (String sibling : endpoint.siblings()) {
+        ports.computeIfAbsent(sibling, _ -> new ArrayList<>()).add(DeviceNames.port(id));
+      }
+    });
     return ports;
   }
 

@@ -83,11 +83,10 @@ final class RouterRules {
   static Stream<Supplier<RuleWriter>> withOwnAddress(
       Ruleset rules, String chain, PolicyDirection direction, List<IpPrefix> subnets) {
     return Stream.concat(subnets.stream(), Stream.of(SourceRules.LINK_LOCAL))
-        .map(
-            own ->
-                () -> {
-                  RuleWriter rule = withRouter(rules.rule(chain), direction);
-                  return direction == PolicyDirection.INGRESS ? rule.from(own) : rule.to(own);
-                });
+        .map(own ->
+            () -> {
+              RuleWriter rule = withRouter(rules.rule(chain), direction);
+              return direction == PolicyDirection.INGRESS ? rule.from(own) : rule.to(own);
+            });
   }
 }

@@ -140,9 +140,8 @@ final class RuleBudget {
           .add(port);
     }
     Map<String, Set<String>> groupsByTenant = new HashMap<>();
-    demands.forEach(
-        (groups, demand) ->
-            groupsByTenant.computeIfAbsent(demand.tenant(), _ -> new HashSet<>()).addAll(groups));
+    demands.forEach((groups, demand) ->
+        groupsByTenant.computeIfAbsent(demand.tenant(), _ -> new HashSet<>()).addAll(groups));
     Map<String, Integer> totals = new HashMap<>();
     groupsByTenant.forEach(
         (tenant, groups) -> totals.put(tenant, demand(List.copyOf(groups), byGroup).size()));

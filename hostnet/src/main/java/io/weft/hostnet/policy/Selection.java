@@ -16,16 +16,15 @@ record Selection(Layout.Network network, String group, List<FilterPolicy> polici
 
   static List<Selection> all(Layout layout, PolicyDirection direction) {
     return layout.networks().stream()
-        .flatMap(
-            network ->
-                network.policies().stream()
-                    .filter(policy -> policy.direction() == direction)
-                    .collect(
-                        Collectors.groupingBy(
-                            FilterPolicy::group, LinkedHashMap::new, Collectors.toList()))
-                    .entrySet()
-                    .stream()
-                    .map(each -> new Selection(network, each.getKey(), each.getValue())))
+        .flatMap(network ->
+            network.policies().stream()
+                .filter(policy -> policy.direction() == direction)
+                .collect(
+                    Collectors.groupingBy(
+                        FilterPolicy::group, LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(each -> new Selection(network, each.getKey(), each.getValue())))
         .toList();
   }
 

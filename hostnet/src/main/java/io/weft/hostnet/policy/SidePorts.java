@@ -170,23 +170,20 @@ public final class SidePorts {
             .forEach(set -> out.add(SetElement.of(set, device)));
       }
     }
-    planned.forEach(
-        each ->
-            each.port()
-                .identity()
-                .namedPorts()
-                .forEach(
-                    (port, number) ->
-                        out.add(Elements.withPort(SetNames.localPort(port), device, number))));
+    planned.forEach(each ->
+        each.port()
+            .identity()
+            .namedPorts()
+            .forEach((port, number) ->
+                out.add(Elements.withPort(SetNames.localPort(port), device, number))));
     return true;
   }
 
   private static Stream<DesiredPolicy.Endpoint> planned(DesiredPolicy policy, String port) {
     String id = port.substring(DeviceNames.PORT.length());
     return policy.networks().stream()
-        .flatMap(
-            network ->
-                network.ports().range(id, id + Character.MAX_VALUE).values().stream()
-                    .map(found -> new DesiredPolicy.Endpoint(network, found)));
+        .flatMap(network ->
+            network.ports().range(id, id + Character.MAX_VALUE).values().stream()
+                .map(found -> new DesiredPolicy.Endpoint(network, found)));
   }
 }

@@ -124,18 +124,17 @@ final class Zones {
     List<Move> moves = new ArrayList<>();
     layout
         .zones()
-        .forEach(
-            (vni, to) -> {
-              int from = before.getOrDefault(vni, to);
-              if (from != to && layout.kernel().hostSide()) {
-                // Only zone 0 is shared.
-                List<IpPrefix> subnets =
-                    from != 0 && to != 0
-                        ? IpBlock.ANY.stream().map(IpBlock::cidr).toList()
-                        : (to == 0 ? layout : applied).gatewayOf(vni);
-                moves.add(new Move(vni, subnets, from, to, new HashMap<>()));
-              }
-            });
+        .forEach((vni, to) -> {
+          int from = before.getOrDefault(vni, to);
+          if (from != to && layout.kernel().hostSide()) {
+            // Only zone 0 is shared.
+            List<IpPrefix> subnets =
+                from != 0 && to != 0
+                    ? IpBlock.ANY.stream().map(IpBlock::cidr).toList()
+                    : (to == 0 ? layout : applied).gatewayOf(vni);
+            moves.add(new Move(vni, subnets, from, to, new HashMap<>()));
+          }
+        });
     return moves;
   }
 
@@ -162,10 +161,9 @@ final class Zones {
           .drop();
     }
     SetContents bridges = new SetContents();
-    moves.forEach(
-        move ->
-            bridges.add(
-                SetElement.of(MOVING.name(), SetElement.device(DeviceNames.bridge(move.vni())))));
+    moves.forEach(move ->
+        bridges.add(
+            SetElement.of(MOVING.name(), SetElement.device(DeviceNames.bridge(move.vni())))));
     hold.remove();
     hold.apply(rules, bridges, Map.of());
   }
@@ -177,11 +175,10 @@ final class Zones {
   private void copy(Move move, boolean deleteOriginals) {
     List<InetAddress> own = host.addresses().stream().map(a -> a.prefix().address()).toList();
     List<ConntrackEntry> entries =
-        find(
-            entry ->
-                entry.zone() == move.from()
-                    && entry.destination().port() != 0
-                    && entry.addresses().allMatch(ip -> move.covers(ip) && !own.contains(ip)));
+        find(entry ->
+            entry.zone() == move.from()
+                && entry.destination().port() != 0
+                && entry.addresses().allMatch(ip -> move.covers(ip) && !own.contains(ip)));
     List<ConntrackEntry> changed = new ArrayList<>();
     for (ConntrackEntry entry : entries) {
       if (!Objects.equals(

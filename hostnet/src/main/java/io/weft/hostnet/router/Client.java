@@ -42,11 +42,9 @@ record Client(String netns, String uplink, int port, List<Mapping> mappings) {
 
   boolean clashesWith(Client other) {
     return mappings.stream()
-        .anyMatch(
-            own ->
-                other.mappings.stream()
-                    .anyMatch(
-                        theirs ->
-                            own.outer.equals(theirs.outer) || own.inner.equals(theirs.inner)));
+        .anyMatch(own ->
+            other.mappings.stream()
+                .anyMatch(
+                    theirs -> own.outer.equals(theirs.outer) || own.inner.equals(theirs.inner)));
   }
 }

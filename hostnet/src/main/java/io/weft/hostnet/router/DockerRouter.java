@@ -99,20 +99,17 @@ public final class DockerRouter implements AutoCloseable {
    */
   public void update(Map<String, List<Member>> members) {
     bridge = DockerBridge.read(host, bridge);
-    members.forEach(
-        (netns, own) -> {
-          failures.remove(netns);
-          attempt(netns, inside -> read(netns, inside, own));
-        });
+    members.forEach((netns, own) -> {
+      failures.remove(netns);
+      attempt(netns, inside -> read(netns, inside, own));
+    });
     members.values().stream()
         .flatMap(List::stream)
         .map(Member::leg)
         .distinct()
-        .filter(
-            leg ->
-                clients.values().stream()
-                    .anyMatch(
-                        client -> client.mappings().stream().anyMatch(m -> m.vni() == leg.vni())))
+        .filter(leg ->
+            clients.values().stream()
+                .anyMatch(client -> client.mappings().stream().anyMatch(m -> m.vni() == leg.vni())))
         .forEach(this::prepare);
     translate();
     for (String netns : members.keySet()) {
@@ -123,9 +120,8 @@ public final class DockerRouter implements AutoCloseable {
             inside -> {
               route(client, inside);
               uplink(inside)
-                  .ifPresent(
-                      uplink ->
-                          uplink.divert(client, vni -> Objects.requireNonNull(legs.get(vni))));
+                  .ifPresent(uplink ->
+                      uplink.divert(client, vni -> Objects.requireNonNull(legs.get(vni))));
             });
       }
     }
@@ -199,11 +195,10 @@ public final class DockerRouter implements AutoCloseable {
     Router current = open();
     pinned.pin(current.namespace());
     Set<Integer> vnis = new HashSet<>();
-    used.forEach(
-        leg -> {
-          legs.put(leg.vni(), leg);
-          vnis.add(leg.vni());
-        });
+    used.forEach(leg -> {
+      legs.put(leg.vni(), leg);
+      vnis.add(leg.vni());
+    });
     clients
         .values()
         .forEach(client -> client.mappings().forEach(mapping -> vnis.add(mapping.vni())));
@@ -242,10 +237,9 @@ public final class DockerRouter implements AutoCloseable {
       host.changeAll(
           host.links().stream()
               .map(LinkState::name)
-              .filter(
-                  name ->
-                      name.equals(DeviceNames.ROUTER_UPLINK)
-                          || DeviceNames.vniOfRouter(name).isPresent())
+              .filter(name ->
+                  name.equals(DeviceNames.ROUTER_UPLINK)
+                      || DeviceNames.vniOfRouter(name).isPresent())
               .map(KernelChange.DeleteLink::new)
               .toList());
       hostRules().remove();

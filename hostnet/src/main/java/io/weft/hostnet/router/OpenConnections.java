@@ -31,10 +31,9 @@ final class OpenConnections {
       InetAddress outer = mapping.outer();
       List<ConntrackEntry> old =
           all.stream()
-              .filter(
-                  entry ->
-                      entry.translatedSource().ip().equals(outer)
-                          != entry.destination().ip().equals(outer))
+              .filter(entry ->
+                  entry.translatedSource().ip().equals(outer)
+                      != entry.destination().ip().equals(outer))
               .toList();
       if (old.isEmpty()) {
         continue;
@@ -42,10 +41,9 @@ final class OpenConnections {
       // A socket cannot change its address. It keeps the outer one, and its conntrack entry
       // translates that.
       if (old.stream()
-          .anyMatch(
-              entry ->
-                  entry.source().ip().equals(outer)
-                      || entry.translatedDestination().ip().equals(outer))) {
+          .anyMatch(entry ->
+              entry.source().ip().equals(outer)
+                  || entry.translatedDestination().ip().equals(outer))) {
         inside.change(
             new KernelChange.PutRoute(
                 new Route(IpPrefix.host(outer), null, "lo").in(Route.LOCAL_TABLE, Route.PROTOCOL)));
@@ -85,10 +83,9 @@ final class OpenConnections {
     List<ConntrackEntry.Flow> flows =
         entries.stream()
             .filter(entry -> entry.tcpState() == TCP_ESTABLISHED)
-            .map(
-                entry ->
-                    new ConntrackEntry.Flow(
-                        entry.protocol(), entry.translatedSource(), entry.destination()))
+            .map(entry ->
+                new ConntrackEntry.Flow(
+                    entry.protocol(), entry.translatedSource(), entry.destination()))
             .toList();
     if (!flows.isEmpty()) {
       List<Integer> vnis =

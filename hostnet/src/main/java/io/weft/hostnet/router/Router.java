@@ -131,12 +131,10 @@ final class Router implements AutoCloseable {
     inside.changeAll(
         inside.links().stream()
             .map(LinkState::name)
-            .filter(
-                name ->
-                    name.startsWith(Client.ANCHOR)
-                        ? !anchors.contains(name)
-                        : DeviceNames.vniOfRouter(name).stream()
-                            .anyMatch(vni -> !vnis.contains(vni)))
+            .filter(name ->
+                name.startsWith(Client.ANCHOR)
+                    ? !anchors.contains(name)
+                    : DeviceNames.vniOfRouter(name).stream().anyMatch(vni -> !vnis.contains(vni)))
             .map(KernelChange.DeleteLink::new)
             .toList());
   }
@@ -173,23 +171,21 @@ final class Router implements AutoCloseable {
     for (boolean ipv6 : FAMILIES) {
       current
           .gateway(ipv6)
-          .ifPresent(
-              gateway -> {
-                if (ipv6) {
-                  changes.add(set(true, UPLINK, Sysctl.PROXY_DELAY, 0));
+          .ifPresent(gateway -> {
+            if (ipv6) {
+              changes.add(set(true, UPLINK, Sysctl.PROXY_DELAY, 0));
 
-                  changes.add(new KernelChange.PutAddress(UPLINK, linkLocal(UPLINK_MAC)));
-                }
-                changes.add(
-                    new KernelChange.PutNeighbour(new Neighbour(UPLINK, gateway, current.mac())));
-                changes.add(new KernelChange.PutRoute(Route.byDefault(gateway, UPLINK, 0)));
-                Stream.of(UPLINK, "lo")
-                    .forEach(
-                        from ->
-                            changes.add(
-                                new KernelChange.PutRule(
-                                    RoutingRule.fromDevice(CLIENTS, CLIENTS, ipv6, from))));
-              });
+              changes.add(new KernelChange.PutAddress(UPLINK, linkLocal(UPLINK_MAC)));
+            }
+            changes.add(
+                new KernelChange.PutNeighbour(new Neighbour(UPLINK, gateway, current.mac())));
+            changes.add(new KernelChange.PutRoute(Route.byDefault(gateway, UPLINK, 0)));
+            Stream.of(UPLINK, "lo")
+                .forEach(from ->
+                    changes.add(
+                        new KernelChange.PutRule(
+                            RoutingRule.fromDevice(CLIENTS, CLIENTS, ipv6, from))));
+          });
     }
     inside.changeAll(changes);
     bridge = current;

@@ -197,13 +197,11 @@ record RouterRules(DockerBridge bridge, List<Leg> legs) {
   /** The elements that never change. */
   static List<SetElement> constants() {
     return FAMILIES.stream()
-        .flatMap(
-            ipv6 ->
-                IntStream.range(1, MAX_TTL)
-                    .mapToObj(
-                        ttl ->
-                            SetElement.of(ttls(ipv6).name(), new byte[] {(byte) ttl})
-                                .mappedTo(new byte[] {(byte) (ttl + 1)})))
+        .flatMap(ipv6 ->
+            IntStream.range(1, MAX_TTL)
+                .mapToObj(ttl ->
+                    SetElement.of(ttls(ipv6).name(), new byte[] {(byte) ttl})
+                        .mappedTo(new byte[] {(byte) (ttl + 1)})))
         .toList();
   }
 

@@ -108,11 +108,10 @@ final class Uplink {
               Comparator.comparing((Member member) -> member.address(ipv6).isLinkLocalAddress())
                   .thenComparing(member -> !member.address(ipv6).equals(recorded.get(outer)))
                   .thenComparing(member -> deviceOf(member.mac()).orElseThrow()))
-          .ifPresent(
-              member ->
-                  mappings.add(
-                      new Client.Mapping(
-                          outer, member.address(ipv6), member.leg().vni(), member.mac())));
+          .ifPresent(member ->
+              mappings.add(
+                  new Client.Mapping(
+                      outer, member.address(ipv6), member.leg().vni(), member.mac())));
     }
     return mappings.isEmpty()
         ? Optional.empty()
@@ -161,10 +160,8 @@ final class Uplink {
       OpenConnections.carryOver(host, inside, client);
       client
           .mappings()
-          .forEach(
-              m ->
-                  host.change(
-                      new KernelChange.RemoveNeighbour(DeviceNames.DOCKER_BRIDGE, m.outer())));
+          .forEach(m ->
+              host.change(new KernelChange.RemoveNeighbour(DeviceNames.DOCKER_BRIDGE, m.outer())));
       inside.change(new KernelChange.SetUp(link.name(), false));
       host.change(new KernelChange.SetUp(port.name(), false));
     }
@@ -244,12 +241,11 @@ final class Uplink {
     for (InetAddress outer : recorded().keySet()) {
       bridge
           .gatewayOf(outer)
-          .ifPresent(
-              gateway ->
-                  inside.change(
-                      new KernelChange.PutRoute(
-                          Route.byDefault(gateway.address(), link.name(), 0)
-                              .in(Route.MAIN_TABLE, Route.BOOT))));
+          .ifPresent(gateway ->
+              inside.change(
+                  new KernelChange.PutRoute(
+                      Route.byDefault(gateway.address(), link.name(), 0)
+                          .in(Route.MAIN_TABLE, Route.BOOT))));
     }
     host.change(new KernelChange.SetAlias(port.name(), ""));
   }
@@ -258,11 +254,9 @@ final class Uplink {
     for (InetAddress outer : recorded().keySet().stream().filter(which).toList()) {
       bridge
           .gatewayOf(outer)
-          .ifPresent(
-              gateway ->
-                  inside.change(
-                      new KernelChange.PutAddress(
-                          link.name(), new IpPrefix(outer, gateway.length()))));
+          .ifPresent(gateway ->
+              inside.change(
+                  new KernelChange.PutAddress(link.name(), new IpPrefix(outer, gateway.length()))));
     }
   }
 
@@ -270,16 +264,11 @@ final class Uplink {
   static void removeRoutes(Kernel inside, List<Member> members) {
     inside.changeAll(
         inside.routes(Route.MAIN_TABLE).stream()
-            .filter(
-                route ->
-                    route.destination().length() == 0
-                        && members.stream()
-                            .anyMatch(
-                                member ->
-                                    member
-                                        .leg()
-                                        .nextHop(route.destination().isIpv6())
-                                        .equals(route.via())))
+            .filter(route ->
+                route.destination().length() == 0
+                    && members.stream()
+                        .anyMatch(member ->
+                            member.leg().nextHop(route.destination().isIpv6()).equals(route.via())))
             .map(KernelChange.RemoveRoute::new)
             .toList());
   }

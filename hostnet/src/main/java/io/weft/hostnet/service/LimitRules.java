@@ -129,14 +129,13 @@ final class LimitRules {
     List<SetElement> elements = new ArrayList<>();
     Set<Boolean> families = new LinkedHashSet<>();
     places.values().stream().flatMap(Set::stream).distinct().forEach(one -> one.render(rules));
-    places.forEach(
-        (backend, sets) -> {
-          boolean ipv6 = backend instanceof Inet6Address;
-          String chain = "limit-" + IpAddress.of(backend).toString().replace(':', '_');
-          track(rules, chain, sets);
-          elements.add(SetElement.of(limited(ipv6).name(), backend.getAddress()).jumpingTo(chain));
-          families.add(ipv6);
-        });
+    places.forEach((backend, sets) -> {
+      boolean ipv6 = backend instanceof Inet6Address;
+      String chain = "limit-" + IpAddress.of(backend).toString().replace(':', '_');
+      track(rules, chain, sets);
+      elements.add(SetElement.of(limited(ipv6).name(), backend.getAddress()).jumpingTo(chain));
+      families.add(ipv6);
+    });
     for (boolean ipv6 : families) {
       for (int hook : List.of(TableChange.PREROUTING, TableChange.OUTPUT)) {
         String base = "limits-" + hook;

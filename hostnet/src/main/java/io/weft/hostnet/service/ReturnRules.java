@@ -129,19 +129,18 @@ final class ReturnRules {
     List<SetElement> all = new ArrayList<>();
     paths
         .backends()
-        .forEach(
-            (mac, ports) -> {
-              all.add(SetElement.of(backends(vni).name(), mac.octets()));
-              for (PortRange port : ports) {
-                byte[] protocol = {(byte) port.protocol().number()};
-                all.add(
-                    SetElement.of(
-                        targets(vni).name(),
-                        mac.octets(),
-                        protocol,
-                        ServiceRuleset.port(port.first())));
-              }
-            });
+        .forEach((mac, ports) -> {
+          all.add(SetElement.of(backends(vni).name(), mac.octets()));
+          for (PortRange port : ports) {
+            byte[] protocol = {(byte) port.protocol().number()};
+            all.add(
+                SetElement.of(
+                    targets(vni).name(),
+                    mac.octets(),
+                    protocol,
+                    ServiceRuleset.port(port.first())));
+          }
+        });
     paths.routers().forEach(mac -> all.add(SetElement.of(routers(vni).name(), mac.octets())));
     MacAddress own = paths.localGateway();
     if (own != null) {
@@ -150,16 +149,14 @@ final class ReturnRules {
     }
     paths
         .remoteGateways()
-        .forEach(
-            (ip, mac) -> {
-              int mark =
-                  KernelIds.CONNMARK_PRESERVED
-                      | Integer.expand(ByteBuffer.wrap(ip.getAddress()).getInt(), GATEWAY_BITS);
-              all.add(
-                  SetElement.of(marks(vni).name(), mac.octets())
-                      .mappedTo(RuleWriter.hostOrder(mark)));
-              all.add(gateway(vni, mark, mac));
-            });
+        .forEach((ip, mac) -> {
+          int mark =
+              KernelIds.CONNMARK_PRESERVED
+                  | Integer.expand(ByteBuffer.wrap(ip.getAddress()).getInt(), GATEWAY_BITS);
+          all.add(
+              SetElement.of(marks(vni).name(), mac.octets()).mappedTo(RuleWriter.hostOrder(mark)));
+          all.add(gateway(vni, mark, mac));
+        });
     return all;
   }
 

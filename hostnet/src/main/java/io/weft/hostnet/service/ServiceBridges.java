@@ -133,12 +133,11 @@ final class ServiceBridges {
       LinkState bridge, Map<InetAddress, MacAddress> wanted, boolean removeOthers) {
     Map<InetAddress, MacAddress> others = new LinkedHashMap<>(host.neighbours(bridge));
     List<KernelChange> changes = new ArrayList<>();
-    wanted.forEach(
-        (ip, mac) -> {
-          if (!mac.equals(others.remove(ip))) {
-            changes.add(new KernelChange.PutNeighbour(new Neighbour(bridge.name(), ip, mac)));
-          }
-        });
+    wanted.forEach((ip, mac) -> {
+      if (!mac.equals(others.remove(ip))) {
+        changes.add(new KernelChange.PutNeighbour(new Neighbour(bridge.name(), ip, mac)));
+      }
+    });
     if (removeOthers) {
       others
           .keySet()

@@ -272,17 +272,13 @@ final class ServiceRuleset {
     List<SetElement> elements = new ArrayList<>(ReturnRules.elements(network));
     network
         .clients()
-        .forEach(
-            (ip, port) -> {
-              elements.add(
-                  SetElement.of(
-                      hairpins(ip instanceof Inet6Address).name(),
-                      ip.getAddress(),
-                      ip.getAddress()));
-              elements.add(
-                  SetElement.of(
-                      SAME_PORT.name(), SetElement.device(port), SetElement.device(port)));
-            });
+        .forEach((ip, port) -> {
+          elements.add(
+              SetElement.of(
+                  hairpins(ip instanceof Inet6Address).name(), ip.getAddress(), ip.getAddress()));
+          elements.add(
+              SetElement.of(SAME_PORT.name(), SetElement.device(port), SetElement.device(port)));
+        });
     return elements;
   }
 

@@ -98,13 +98,12 @@ final class ServiceTables {
     Set<Key> wanted = new LinkedHashSet<>();
     networks.forEach(
         n -> n.frontends().forEach(frontend -> wanted.add(new Key(n.vni(), frontend))));
-    parts.forEach(
-        (key, part) -> {
-          if (!wanted.contains(key)) {
-            ids.clear(part.id());
-            part.elements().forEach(contents::remove);
-          }
-        });
+    parts.forEach((key, part) -> {
+      if (!wanted.contains(key)) {
+        ids.clear(part.id());
+        part.elements().forEach(contents::remove);
+      }
+    });
     parts.keySet().retainAll(wanted);
     wanted.forEach(key -> parts.computeIfAbsent(key, this::add));
   }

@@ -153,13 +153,12 @@ class PortFiltersTest {
   private static void connect(
       NetworkNamespace from, NetworkNamespace to, String address, int millis) throws IOException {
     try (ServerSocket _ = to.call(() -> new ServerSocket(80))) {
-      from.call(
-          () -> {
-            try (Socket socket = new Socket()) {
-              socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), 80), millis);
-              return true;
-            }
-          });
+      from.call(() -> {
+        try (Socket socket = new Socket()) {
+          socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), 80), millis);
+          return true;
+        }
+      });
     }
   }
 

@@ -74,10 +74,9 @@ class LinuxHostNetworkingTest extends HostNetworkingContract {
         namespace.call(() -> new NetlinkSubscription(Netlink.PROTOCOL_ROUTE, ROUTING))) {
       work.run();
       return socket.take().stream()
-          .filter(
-              m ->
-                  m.payload().get(5) != Route.PROTECTED
-                      || Byte.toUnsignedInt(m.payload().get(4)) < Route.MAIN_TABLE)
+          .filter(m ->
+              m.payload().get(5) != Route.PROTECTED
+                  || Byte.toUnsignedInt(m.payload().get(4)) < Route.MAIN_TABLE)
           .map(NetlinkMessage::type)
           .toList();
     }
@@ -449,14 +448,13 @@ ip rule add to 198.51.100.9 ipproto 17 dport 7943 lookup 7943 priority 7943
   }
 
   private boolean connects(String ip, int port) {
-    return outer.call(
-        () -> {
-          try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(ip, port), 10_000);
-            return true;
-          } catch (IOException _) {
-            return false;
-          }
-        });
+    return outer.call(() -> {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(ip, port), 10_000);
+        return true;
+      } catch (IOException _) {
+        return false;
+      }
+    });
   }
 }

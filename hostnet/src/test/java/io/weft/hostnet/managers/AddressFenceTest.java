@@ -46,11 +46,10 @@ class AddressFenceTest {
 
       AddressFence fence = new AddressFence(kernel.nftables(), enforcer.holder());
       try {
-        host.run(
-            () -> {
-              fence.apply(desired, ReconcileDepth.DRIFT);
-              enforcer.apply(desired, ReconcileDepth.DRIFT);
-            });
+        host.run(() -> {
+          fence.apply(desired, ReconcileDepth.DRIFT);
+          enforcer.apply(desired, ReconcileDepth.DRIFT);
+        });
         assertThat(Namespaces.sh(host, "nft list tables")).contains("weft-expiry-owned");
         assertThat(enforcer.needsPass()).isEqualTo(!enforcer.hostSide());
         host.run(TableHolder::stopAll);
@@ -70,10 +69,9 @@ class AddressFenceTest {
     DesiredState desired = DesiredState.empty(InetAddress.getLoopbackAddress()).withExpiry(expiry);
     try (Kernel kernel = LinuxKernel.open(hosts.one.namespace)) {
       ApplyReport report =
-          hosts.one.namespace.call(
-              () ->
-                  new AddressFence(kernel.nftables(), TableHolder.NONE)
-                      .apply(desired, ReconcileDepth.DRIFT));
+          hosts.one.namespace.call(() ->
+              new AddressFence(kernel.nftables(), TableHolder.NONE)
+                  .apply(desired, ReconcileDepth.DRIFT));
       assertThat(report.failures()).isEmpty();
     }
     assertThat(hosts.echo(false, new byte[8], passes ? 50 : 1)).as("%s", expiry).isEqualTo(passes);

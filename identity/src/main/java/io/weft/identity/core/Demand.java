@@ -99,15 +99,14 @@ record Demand(SortedMap<String, Need> permitted, List<Claim> endpoints) {
     }
     NameIndex index = new NameIndex(services);
     SortedMap<String, Need> permitted = new TreeMap<>();
-    namesByIdentity.forEach(
-        (name, ofContainers) -> {
-          WorkloadIdentity identity = Objects.requireNonNull(registry.identities().get(name));
-          boolean used = identity.files() != null || !ofContainers.isEmpty();
-          DnsNames dns =
-              (used ? index : NameIndex.EMPTY)
-                  .names(registry, identity, self, DnsNames.byPriority(ofContainers));
-          permitted.put(name, new Need(identity, used, dns));
-        });
+    namesByIdentity.forEach((name, ofContainers) -> {
+      WorkloadIdentity identity = Objects.requireNonNull(registry.identities().get(name));
+      boolean used = identity.files() != null || !ofContainers.isEmpty();
+      DnsNames dns =
+          (used ? index : NameIndex.EMPTY)
+              .names(registry, identity, self, DnsNames.byPriority(ofContainers));
+      permitted.put(name, new Need(identity, used, dns));
+    });
     return new Demand(permitted, claims);
   }
 

@@ -189,10 +189,9 @@ public final class IdentityController implements Controller {
     renewals.keySet().removeIf(name -> !demand.continues(before, name));
     demand
         .permitted()
-        .forEach(
-            (name, need) ->
-                renewals.computeIfAbsent(
-                    name, _ -> new Renewal(context, parse(saved.remove(name), need.identity()))));
+        .forEach((name, need) ->
+            renewals.computeIfAbsent(
+                name, _ -> new Renewal(context, parse(saved.remove(name), need.identity()))));
     return true;
   }
 
@@ -317,15 +316,14 @@ public final class IdentityController implements Controller {
     SortedMap<String, Grants.Svid> svids = new TreeMap<>();
     demand
         .permitted()
-        .forEach(
-            (name, need) -> {
-              Held held = renewal(name).held;
-              if (held != null && bundle.endMillis(held) > nowMillis) {
-                WorkloadIdentity identity = need.identity();
-                svids.put(
-                    name, new Grants.Svid(spiffeId(identity), held.credential(), identity.files()));
-              }
-            });
+        .forEach((name, need) -> {
+          Held held = renewal(name).held;
+          if (held != null && bundle.endMillis(held) > nowMillis) {
+            WorkloadIdentity identity = need.identity();
+            svids.put(
+                name, new Grants.Svid(spiffeId(identity), held.credential(), identity.files()));
+          }
+        });
     SortedMap<String, Grants.Endpoint> endpoints = new TreeMap<>();
     demand.endpoints().forEach(c -> endpoints.put(c.endpoint().record().id(), grant(c, svids)));
     Grants next =
@@ -386,10 +384,9 @@ public final class IdentityController implements Controller {
     }
     List<String> lacking =
         demand.endpoints().stream()
-            .flatMap(
-                claim ->
-                    claim.withheld().stream()
-                        .map(name -> claim.endpoint().record().name() + " (identity " + name + ")"))
+            .flatMap(claim ->
+                claim.withheld().stream()
+                    .map(name -> claim.endpoint().record().name() + " (identity " + name + ")"))
             .toList();
     if (!lacking.isEmpty()) {
       report.accept(
@@ -406,12 +403,10 @@ public final class IdentityController implements Controller {
     List<String> names =
         demand.permitted().values().stream()
             .filter(Demand.Need::used)
-            .flatMap(
-                need ->
-                    need.dns().omitted.entrySet().stream()
-                        .filter(entry -> entry.getValue() == omission)
-                        .map(
-                            entry -> entry.getKey() + " (identity " + need.identity().name() + ")"))
+            .flatMap(need ->
+                need.dns().omitted.entrySet().stream()
+                    .filter(entry -> entry.getValue() == omission)
+                    .map(entry -> entry.getKey() + " (identity " + need.identity().name() + ")"))
             .toList();
     if (!names.isEmpty()) {
       report.accept(

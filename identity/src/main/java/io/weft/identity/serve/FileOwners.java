@@ -54,12 +54,11 @@ final class FileOwners {
     List<Declaration> declarations = new ArrayList<>();
     grants
         .svids()
-        .forEach(
-            (name, svid) -> {
-              if (svid.files() != null) {
-                declarations.add(new Declaration(name, svid.files()));
-              }
-            });
+        .forEach((name, svid) -> {
+          if (svid.files() != null) {
+            declarations.add(new Declaration(name, svid.files()));
+          }
+        });
     latest.keySet().retainAll(declarations);
     Optional<FileOwner> root = declarations.isEmpty() ? Optional.empty() : remappedRoot.get();
     Map<String, FileOwner> owners = new HashMap<>();

@@ -109,11 +109,10 @@ public final class IdentityService implements AutoCloseable {
 
   private static void queue(Executor thread, AtomicBoolean queued, Runnable task) {
     if (!queued.getAndSet(true)) {
-      thread.execute(
-          () -> {
-            queued.set(false);
-            task.run();
-          });
+      thread.execute(() -> {
+        queued.set(false);
+        task.run();
+      });
     }
   }
 
@@ -165,10 +164,9 @@ public final class IdentityService implements AutoCloseable {
       ended = true;
     }
     close();
-    fileFailures.forEach(
-        cause ->
-            LoggerFactory.getLogger(IdentityService.class)
-                .warn("event=not-all-removed cause=\"{}\"", cause));
+    fileFailures.forEach(cause ->
+        LoggerFactory.getLogger(IdentityService.class)
+            .warn("event=not-all-removed cause=\"{}\"", cause));
   }
 
   /** Stops listening. The files stay, so that workloads outlast a restart. */

@@ -26,15 +26,14 @@ sealed interface Offer {
   static Offer of(String trustDomain, List<Blob> roots, SortedMap<String, Grants.Svid> svids) {
     ByteString bundle = ByteString.copyFrom(roots.stream().map(Offer::bytes).toList());
     var response = X509SvidResponse.newBuilder();
-    svids.forEach(
-        (name, svid) ->
-            response.addSvids(
-                X509Svid.newBuilder()
-                    .setSpiffeId(svid.spiffeId())
-                    .setCertificate(bytes(svid.credential().certificate()))
-                    .setPrivateKey(bytes(svid.credential().privateKey()))
-                    .setBundle(bundle)
-                    .setHint(name)));
+    svids.forEach((name, svid) ->
+        response.addSvids(
+            X509Svid.newBuilder()
+                .setSpiffeId(svid.spiffeId())
+                .setCertificate(bytes(svid.credential().certificate()))
+                .setPrivateKey(bytes(svid.credential().privateKey()))
+                .setBundle(bundle)
+                .setHint(name)));
     return new Granted(
         response.build().toByteString(),
         X509BundlesResponse.newBuilder().putBundles(trustDomain, bundle).build().toByteString(),

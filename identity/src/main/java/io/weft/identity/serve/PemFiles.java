@@ -66,14 +66,13 @@ final class PemFiles {
     Map<String, Content> wanted = new HashMap<>();
     grants
         .svids()
-        .forEach(
-            (name, svid) -> {
-              FileOwner owner = owners.get(name);
-              if (owner != null) {
-                String label = SecurityLabels.get(parent.resolve(name));
-                wanted.put(name, new Content(svid, owner, grants.roots(), label));
-              }
-            });
+        .forEach((name, svid) -> {
+          FileOwner owner = owners.get(name);
+          if (owner != null) {
+            String label = SecurityLabels.get(parent.resolve(name));
+            wanted.put(name, new Content(svid, owner, grants.roots(), label));
+          }
+        });
     if (wanted.isEmpty() && !Files.exists(parent)) {
       return;
     }

@@ -50,9 +50,9 @@ class DemandTest {
           manifest.read(
               "f",
               """
-          services: [{name: s%1$d, network: blue, select: {app: a%1$d}, ports: [80]}]
-          identities: [{name: i%1$d, network: blue, select: {app: a%1$d, tier: web}, hosts: h1, files: "0"}]
-          """
+              services: [{name: s%1$d, network: blue, select: {app: a%1$d}, ports: [80]}]
+              identities: [{name: i%1$d, network: blue, select: {app: a%1$d, tier: web}, hosts: h1, files: "0"}]
+              """
                   .formatted(i));
     }
     var changes =

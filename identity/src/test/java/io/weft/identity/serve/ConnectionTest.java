@@ -217,10 +217,9 @@ class ConnectionTest {
     assertThat(frames).noneMatch(frame -> !granted && frame.type() == Wire.DATA);
     assertThat(frames)
         .as("an exception in a handler becomes INTERNAL_ERROR")
-        .noneMatch(
-            frame ->
-                frame.type() == Wire.GOAWAY
-                    && frame.payload().getInt(4) == Http2Error.INTERNAL_ERROR.code());
+        .noneMatch(frame ->
+            frame.type() == Wire.GOAWAY
+                && frame.payload().getInt(4) == Http2Error.INTERNAL_ERROR.code());
     assertThat(server.channel.isOpen()).isFalse();
     server.channel.checkException();
     assertThat(server.memory.metric().usedHeapMemory()).isZero();

@@ -73,10 +73,9 @@ class NamespaceTest {
     Limits limits = new Limits(32, 64, 50, 3_600_000, 0);
     service =
         keep(
-            host.call(
-                () ->
-                    new IdentityService(
-                        root.resolve("s"), root.resolve("f"), Optional::empty, limits)));
+            host.call(() ->
+                new IdentityService(
+                    root.resolve("s"), root.resolve("f"), Optional::empty, limits)));
   }
 
   @AfterEach
@@ -121,14 +120,13 @@ class NamespaceTest {
   }
 
   private static @Nullable Socket tryConnect(NetworkNamespace namespace) {
-    return namespace.call(
-        () -> {
-          try {
-            return new Socket(ListenerSet.ADDRESS.getAddress(), ListenerSet.ADDRESS.getPort());
-          } catch (ConnectException _) {
-            return null;
-          }
-        });
+    return namespace.call(() -> {
+      try {
+        return new Socket(ListenerSet.ADDRESS.getAddress(), ListenerSet.ADDRESS.getPort());
+      } catch (ConnectException _) {
+        return null;
+      }
+    });
   }
 
   private RawClient connect(NetworkNamespace namespace) throws Exception {
@@ -142,12 +140,11 @@ class NamespaceTest {
   }
 
   private void awaitNoListener(NetworkNamespace namespace) throws Exception {
-    await(
-        () -> {
-          try (Socket socket = tryConnect(namespace)) {
-            return socket == null;
-          }
-        });
+    await(() -> {
+      try (Socket socket = tryConnect(namespace)) {
+        return socket == null;
+      }
+    });
   }
 
   private static void await(Callable<Boolean> condition) throws Exception {
@@ -295,14 +292,13 @@ class NamespaceTest {
     service.close();
     startService();
     grant(Map.of(WEB, endpoint(WEB, "web")));
-    await(
-        () -> {
-          try {
-            return connectUnix(web).fetch().equals("spiffe://test/web");
-          } catch (CompletionException _) {
-            return false; // the old socket refuses
-          }
-        });
+    await(() -> {
+      try {
+        return connectUnix(web).fetch().equals("spiffe://test/web");
+      } catch (CompletionException _) {
+        return false; // the old socket refuses
+      }
+    });
     assertThat(Files.getAttribute(root.resolve("workload-api"), "unix:ino")).isEqualTo(directory);
 
     Files.delete(socketFile());

@@ -110,11 +110,10 @@ final class DemoCommand implements Callable<Integer> {
     DemoSimulation simulation =
         ServiceLoader.load(DemoSimulation.class)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.REFUSED,
-                        "the simulator is not installed: install the package weft-tools"));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.REFUSED,
+                    "the simulator is not installed: install the package weft-tools"));
     tell(
         "SIMULATED: Weft's control plane on model kernels, in virtual time. No real packet is sent.");
     boolean ok =

@@ -134,9 +134,8 @@ final class LabCommand extends CommandGroup {
       text.append(view.cutOnly() == null ? "\n" : " (" + view.cutOnly() + " only)\n");
     }
     view.lossPercent()
-        .forEach(
-            (host, percent) ->
-                text.append("loss: host ").append(host).append(' ').append(percent).append("%\n"));
+        .forEach((host, percent) ->
+            text.append("loss: host ").append(host).append(' ').append(percent).append("%\n"));
     return text.toString();
   }
 

@@ -299,12 +299,11 @@ final class AcceptanceLab implements AutoCloseable {
     client(observer)
         .events(0)
         .events()
-        .forEach(
-            event -> {
-              if (event.subject().equals("host" + host)) {
-                types.add(event.type());
-              }
-            });
+        .forEach(event -> {
+          if (event.subject().equals("host" + host)) {
+            types.add(event.type());
+          }
+        });
     return types;
   }
 

@@ -71,11 +71,9 @@ class AddressReuseTest {
     Attached client = lab.attach(1, network, network + "-client");
     try (NetworkNamespace inside = NetworkNamespace.open(client.netns())) {
       for (String family : List.of("ipv4", "ipv6")) {
-        inside.call(
-            () ->
-                Files.writeString(
-                    Path.of("/proc/sys/net", family, "neigh/weft0/base_reachable_time_ms"),
-                    "3600000"));
+        inside.call(() ->
+            Files.writeString(
+                Path.of("/proc/sys/net", family, "neigh/weft0/base_reachable_time_ms"), "3600000"));
       }
     }
     return client;

@@ -126,13 +126,12 @@ final class BareHost implements AutoCloseable {
 
   /** The network devices that it has. */
   List<String> devices() {
-    return namespace.call(
-        () ->
-            Files.readAllLines(Path.of("/proc/thread-self/net/dev")).stream()
-                .skip(2)
-                .map(line -> line.substring(0, line.indexOf(':')).strip())
-                .sorted()
-                .toList());
+    return namespace.call(() ->
+        Files.readAllLines(Path.of("/proc/thread-self/net/dev")).stream()
+            .skip(2)
+            .map(line -> line.substring(0, line.indexOf(':')).strip())
+            .sorted()
+            .toList());
   }
 
   @Override

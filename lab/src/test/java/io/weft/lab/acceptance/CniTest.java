@@ -76,8 +76,9 @@ final class CniTest {
           "runtimeConfig",
           JSON.readTree(
               """
-          {"portMappings": [{"hostPort": 8070, "containerPort": 80, "protocol": "tcp"}],
-           "bandwidth": {"ingressRate": 8000000, "ingressBurst": 800000}}"""));
+              {"portMappings": [{"hostPort": 8070, "containerPort": 80, "protocol": "tcp"}],
+               "bandwidth": {"ingressRate": 8000000, "ingressBurst": 800000}}\
+              """));
       for (String plugin : List.of("portmap", "bandwidth")) {
         succeeded(run(host, environment("ADD", "web") + " /usr/lib/cni/" + plugin, config));
       }
@@ -319,9 +320,10 @@ final class CniTest {
             "STATUS",
             "",
             """
-        {"prevResult": {"cniVersion": "0.1.0"}, "note": "\\"}", "cniVersion": "1.1.0", "name": "pods",
-         "socket": "\\/run\\u002fweft/weft.sock", "Socket": "/run/none.sock",
-         "runtimeConfig": {"annotations": {"a": "}", "socket": "/run/none.sock"}}}"""));
+            {"prevResult": {"cniVersion": "0.1.0"}, "note": "\\"}", "cniVersion": "1.1.0", "name": "pods",
+             "socket": "\\/run\\u002fweft/weft.sock", "Socket": "/run/none.sock",
+             "runtimeConfig": {"annotations": {"a": "}", "socket": "/run/none.sock"}}}\
+            """));
   }
 
   @Test
@@ -334,8 +336,9 @@ final class CniTest {
             two,
             environment("ADD", "multi") + " /usr/lib/cni/ptp",
             """
-        {"cniVersion": "1.0.0", "name": "primary", "type": "ptp", "ipMasq": true,
-         "ipam": {"type": "host-local", "subnet": "172.29.70.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}"""));
+            {"cniVersion": "1.0.0", "name": "primary", "type": "ptp", "ipMasq": true,
+             "ipam": {"type": "host-local", "subnet": "172.29.70.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}\
+            """));
     String routes = two.sh("ip -n multi route");
     String net1 = " CNI_IFNAME=net1 " + PluginExecutable.path();
     for (boolean defaultRoute : List.of(false, true)) {
@@ -377,7 +380,8 @@ final class CniTest {
         """
         {podSelector: {matchExpressions: [{key: app, operator: In, values: [client, server]}]},
          ingress: [{from: [{podSelector: {matchLabels: {app: client}}}], ports: [{port: 80}]}],
-         egress: [{to: [{podSelector: {matchLabels: {app: server}}}]}]}""");
+         egress: [{to: [{podSelector: {matchLabels: {app: server}}}]}]}\
+        """);
     until("egress is denied", () -> seenBy(stranger, one, in("client")).isEmpty());
     until("ingress is denied", () -> seenBy(server, two, in("stranger")).isEmpty());
     assertThat(seenBy(server + ":81", one, in("client"))).isEmpty();

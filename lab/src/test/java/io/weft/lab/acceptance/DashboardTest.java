@@ -105,14 +105,13 @@ class DashboardTest {
         "Hosts");
     assertThat(browser.texts(".host b"))
         .containsExactlyInAnyOrderElementsOf(table("members", List.of(1)));
-    eventually(
-        () -> {
-          List<String> hosts = table("endpoints", List.of(6));
-          assertThat(page("document.querySelector('#summary > :nth-child(4) b').textContent"))
-              .isEqualTo("" + hosts.size());
-          assertThat(page("document.querySelector('.self').textContent"))
-              .contains(" " + hosts.stream().filter("h1"::equals).count() + " endpoint");
-        });
+    eventually(() -> {
+      List<String> hosts = table("endpoints", List.of(6));
+      assertThat(page("document.querySelector('#summary > :nth-child(4) b').textContent"))
+          .isEqualTo("" + hosts.size());
+      assertThat(page("document.querySelector('.self').textContent"))
+          .contains(" " + hosts.stream().filter("h1"::equals).count() + " endpoint");
+    });
     assertThat(browser.errors()).isEmpty();
   }
 
@@ -134,18 +133,16 @@ class DashboardTest {
   void aBlockedConnectionStaysDeniedOnceThePolicyAllowsIt() throws IOException {
     String connect = fetch("board-front", "10.236.255.3:5432/cgi-bin/index.cgi");
     String flows = "weft flows --all-hosts --network board";
-    eventually(
-        () -> {
-          var _ = one.run(connect.replace("timeout 5", "timeout 1"));
-          assertThat(one.sh(flows)).containsPattern("web +db +tcp/5432 +denied +board-db +20");
-        });
+    eventually(() -> {
+      var _ = one.run(connect.replace("timeout 5", "timeout 1"));
+      assertThat(one.sh(flows)).containsPattern("web +db +tcp/5432 +denied +board-db +20");
+    });
     one.sh(POLICY.formatted("board-db", "app: db", "{from: {app: web}}"));
     eventually(() -> one.sh(connect));
-    eventually(
-        () ->
-            assertThat(one.sh(flows))
-                .containsPattern("tcp/5432 +denied +board-db \\(since lifted\\)")
-                .containsPattern("tcp/5432 +allowed +board-db"));
+    eventually(() ->
+        assertThat(one.sh(flows))
+            .containsPattern("tcp/5432 +denied +board-db \\(since lifted\\)")
+            .containsPattern("tcp/5432 +allowed +board-db"));
     browser.await("#flows tr", "web → db.*5432denied.*since lifted.*no rule lists this port");
     browser.await("#flows tr", "web → db.*5432allowed");
     String deniedAt = one.sh(flows + " --denied").replaceFirst("(?s).* (20\\S+)Z.*", "$1");
@@ -209,12 +206,11 @@ class DashboardTest {
         """
             .formatted(panel, String.join(",", headings))
             .replace("\n", "");
-    eventually(
-        () ->
-            assertThat(own(Stream.of(page(rows).split("\\|"))))
-                .as(command)
-                .isNotEmpty()
-                .isEqualTo(own(table(command, columns).stream())));
+    eventually(() ->
+        assertThat(own(Stream.of(page(rows).split("\\|"))))
+            .as(command)
+            .isNotEmpty()
+            .isEqualTo(own(table(command, columns).stream())));
   }
 
   /** Leaves out the rows of the other tests on these hosts. */

@@ -297,10 +297,8 @@ final class DeclarativeTest {
         "an event reports: " + text,
         () ->
             host.client().events(0).events().stream()
-                .anyMatch(
-                    event ->
-                        event.type().equals("discovery-omitted")
-                            && event.toString().contains(text)));
+                .anyMatch(event ->
+                    event.type().equals("discovery-omitted") && event.toString().contains(text)));
   }
 
   private List<String> responses(String flags) {

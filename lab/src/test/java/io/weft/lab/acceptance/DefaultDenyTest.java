@@ -144,21 +144,19 @@ class DefaultDenyTest {
     Files.writeString(
         one.path("/run/many.yaml"),
         IntStream.range(0, 200)
-            .mapToObj(
-                n ->
-                    "{name: many%d, network: crowded, select: {app: db}, allow: [{ports: [tcp/80%s]}]}"
-                        .formatted(
-                            n,
-                            IntStream.range(0, 30)
-                                .mapToObj(i -> ", tcp/" + (1_000 + 60 * n + 2 * i))
-                                .collect(Collectors.joining())))
+            .mapToObj(n ->
+                "{name: many%d, network: crowded, select: {app: db}, allow: [{ports: [tcp/80%s]}]}"
+                    .formatted(
+                        n,
+                        IntStream.range(0, 30)
+                            .mapToObj(i -> ", tcp/" + (1_000 + 60 * n + 2 * i))
+                            .collect(Collectors.joining())))
             .collect(Collectors.joining("\n---\n")));
     one.sh("weft policy apply /run/many.yaml");
-    eventually(
-        () ->
-            assertThat(two.run("weft policy explain web db tcp/80").out())
-                .startsWith("denied")
-                .contains("could not install"));
+    eventually(() ->
+        assertThat(two.run("weft policy explain web db tcp/80").out())
+            .startsWith("denied")
+            .contains("could not install"));
     assertThat(reaches("web", "db")).isFalse();
     one.sh("docker rm -f web db");
     eventually(() -> one.sh("weft network rm crowded"));
@@ -227,11 +225,10 @@ class DefaultDenyTest {
     try {
       apply("allow: [], tests: [{from: {app: web}, to: {app: db}, deny: [tcp/22]}]");
       response =
-          CompletableFuture.supplyAsync(
-              () ->
-                  two.sh(
-                      "curl -s --unix-socket /run/weft/weft.sock -H 'Content-Type: application/json' -d '%s' weft/v1/policies"
-                          .formatted(opening)));
+          CompletableFuture.supplyAsync(() ->
+              two.sh(
+                  "curl -s --unix-socket /run/weft/weft.sock -H 'Content-Type: application/json' -d '%s' weft/v1/policies"
+                      .formatted(opening)));
       Thread.sleep(1_000); // the request must start on the old replica
     } finally {
       two.heal();
@@ -245,10 +242,9 @@ class DefaultDenyTest {
     Files.writeString(
         one.path("/run/shop.yaml"),
         Stream.of("proxy", "web", "api", "db", "cache", "worker")
-            .map(
-                name ->
-                    "  %s: {image: busybox, stop_signal: KILL, command: \"sh -c 'echo ok >/tmp/index.html; exec httpd -f -h /tmp'\"}\n"
-                        .formatted(name))
+            .map(name ->
+                "  %s: {image: busybox, stop_signal: KILL, command: \"sh -c 'echo ok >/tmp/index.html; exec httpd -f -h /tmp'\"}\n"
+                    .formatted(name))
             .collect(
                 Collectors.joining(
                     "",
@@ -257,18 +253,16 @@ class DefaultDenyTest {
     one.sh(COMPOSE + "up -d");
     Runnable useTheStack =
         () ->
-            CALLS.forEach(
-                call ->
-                    awaitOutput(
-                        one,
-                        fetch("shop-" + call.split(" ", 2)[0] + "-1", call.split(" ", 2)[1]),
-                        "ok"));
+            CALLS.forEach(call ->
+                awaitOutput(
+                    one,
+                    fetch("shop-" + call.split(" ", 2)[0] + "-1", call.split(" ", 2)[1]),
+                    "ok"));
     useTheStack.run();
     String suggest = "weft policy suggest shop_default --domains";
-    eventually(
-        () ->
-            assertThat(one.run(suggest + since(started)).out())
-                .contains("from: shop/worker, to: shop/cache"));
+    eventually(() ->
+        assertThat(one.run(suggest + since(started)).out())
+            .contains("from: shop/worker, to: shop/cache"));
     one.sh(COMPOSE + "up -d --force-recreate worker");
     one.stopAgent();
     one.startAgent();

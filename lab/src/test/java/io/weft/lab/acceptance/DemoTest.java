@@ -103,11 +103,10 @@ final class DemoTest {
         }
         assertThat(warnings)
             .isNotEmpty()
-            .allSatisfy(
-                line -> {
-                  assertThat(line).containsPattern(OF_A_PARTITION);
-                  assertThat(Instant.parse(line.split(" ", 2)[0])).isAfter(healthyUntil);
-                });
+            .allSatisfy(line -> {
+              assertThat(line).containsPattern(OF_A_PARTITION);
+              assertThat(Instant.parse(line.split(" ", 2)[0])).isAfter(healthyUntil);
+            });
       }
     } finally {
       demo.destroyForcibly().waitFor();

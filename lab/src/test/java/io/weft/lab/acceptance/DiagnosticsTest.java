@@ -441,11 +441,10 @@ final class DiagnosticsTest {
   private static void sh(NetworkNamespace namespace, String script) throws InterruptedException {
     try (namespace) {
       Process shell =
-          namespace.call(
-              () ->
-                  Programs.command("sh", "-ec", script)
-                      .redirectError(ProcessBuilder.Redirect.INHERIT)
-                      .start());
+          namespace.call(() ->
+              Programs.command("sh", "-ec", script)
+                  .redirectError(ProcessBuilder.Redirect.INHERIT)
+                  .start());
       assertThat(shell.waitFor()).as(script).isZero();
     }
   }

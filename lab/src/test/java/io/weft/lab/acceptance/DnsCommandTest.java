@@ -27,15 +27,14 @@ final class DnsCommandTest {
     for (int i = 1; i <= 12; i++) {
       var client = lab.client(i % SharedLab.HOSTS + 1);
       var request = new DnsRequest("add", "rrsets", "db", "a", List.of("192.0.2." + i));
-      adds.add(
-          () ->
-              assertThat(
-                      client
-                          .call("POST", "/v1/records", request, DnsRecordsView.class)
-                          .records()
-                          .getFirst()
-                          .values())
-                  .containsAll(request.values()));
+      adds.add(() ->
+          assertThat(
+                  client
+                      .call("POST", "/v1/records", request, DnsRecordsView.class)
+                      .records()
+                      .getFirst()
+                      .values())
+              .containsAll(request.values()));
     }
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (var add : threads.invokeAll(adds)) {

@@ -174,15 +174,14 @@ final class DnsRestartTest {
         DatagramPacket packet = new DatagramPacket(new byte[512], 512);
         socket.receive(packet);
         packet.getData()[2] |= (byte) 0x80;
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                Thread.sleep(UPSTREAM_DELAY);
-                socket.send(packet);
-              } catch (IOException | InterruptedException _) {
-                // Closed by the test.
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          try {
+            Thread.sleep(UPSTREAM_DELAY);
+            socket.send(packet);
+          } catch (IOException | InterruptedException _) {
+            // Closed by the test.
+          }
+        });
       }
     } catch (IOException _) {
       // Closed by the test.

@@ -135,12 +135,11 @@ final class DockerClusterPartitionsTest {
 
   private Host awaitLeader() {
     List<Host> leaders = new ArrayList<>();
-    eventually(
-        () -> {
-          leaders.clear();
-          all.stream().filter(host -> host.succeeds(CLIENT + "leads")).forEach(leaders::add);
-          assertThat(leaders).as("leaders").hasSize(1);
-        });
+    eventually(() -> {
+      leaders.clear();
+      all.stream().filter(host -> host.succeeds(CLIENT + "leads")).forEach(leaders::add);
+      assertThat(leaders).as("leaders").hasSize(1);
+    });
     return leaders.getFirst();
   }
 

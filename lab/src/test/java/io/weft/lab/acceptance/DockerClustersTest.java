@@ -91,11 +91,10 @@ final class DockerClustersTest {
   private void assertPeersShareSilences(ClusteredProgram alertmanager) {
     List<String> peers = alertmanager.addresses(9094);
     for (Host host : both) {
-      eventually(
-          () ->
-              assertThat(PEER.matcher(alertmanager.curl(host, ALERTMANAGER + "status")).results())
-                  .map(peer -> peer.group(1))
-                  .containsExactlyInAnyOrderElementsOf(peers));
+      eventually(() ->
+          assertThat(PEER.matcher(alertmanager.curl(host, ALERTMANAGER + "status")).results())
+              .map(peer -> peer.group(1))
+              .containsExactlyInAnyOrderElementsOf(peers));
       alertmanager.curl(host, ALERTMANAGER + newSilence(alertmanager.number(host)));
     }
     for (Host host : both) {
@@ -109,11 +108,11 @@ final class DockerClustersTest {
 
   private static String newSilence(int host) {
     return """
-      silences -H 'Content-Type: application/json' -d '{
-        "matchers": [{"name": "job", "value": "web", "isRegex": false}],
-        "startsAt": "2020-01-01T00:00:00Z", "endsAt": "2100-01-01T00:00:00Z",
-        "createdBy": "test", "comment": "from host %d"}'
-      """
+    silences -H 'Content-Type: application/json' -d '{
+      "matchers": [{"name": "job", "value": "web", "isRegex": false}],
+      "startsAt": "2020-01-01T00:00:00Z", "endsAt": "2100-01-01T00:00:00Z",
+      "createdBy": "test", "comment": "from host %d"}'
+    """
         .formatted(host);
   }
 }

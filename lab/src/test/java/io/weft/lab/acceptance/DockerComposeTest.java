@@ -121,9 +121,8 @@ class DockerComposeTest {
     awaitOutput(two, "docker network inspect -f '{{.Labels.team}}' keys_default", "red");
     eventually(() -> one.sh("docker exec keys-app-1 ping -c1 -W1 nick"));
     String run = "docker run --rm --link-local-ip 169.254.8.9 --network name=keys_default";
-    eventually(
-        () ->
-            one.sh(run + ",driver-opt=allow-address=169.254.8.9 busybox ping -c1 -W3 169.254.8.8"));
+    eventually(() ->
+        one.sh(run + ",driver-opt=allow-address=169.254.8.9 busybox ping -c1 -W3 169.254.8.8"));
     assertRefused(one, run + " busybox true", "allow-address=169.254.8.9");
 
     String option = "docker run --rm --network name=keys_default,driver-opt=";
@@ -183,10 +182,9 @@ class DockerComposeTest {
 
     write("ranged", "enable_ipv6: true", config, "ipv4_address: 10.83.200.11, aliases: [second]");
     two.sh(UP);
-    eventually(
-        () ->
-            assertThat(one.sh("docker exec ranged-app-1 ping -4 -c1 -W1 second"))
-                .contains("10.83.200.11"));
+    eventually(() ->
+        assertThat(one.sh("docker exec ranged-app-1 ping -4 -c1 -W1 second"))
+            .contains("10.83.200.11"));
     eventually(() -> two.sh("docker exec ranged-app-1 ping -c1 -W1 fd00:83::10"));
 
     List<String> dynamic = new ArrayList<>();
@@ -258,12 +256,11 @@ class DockerComposeTest {
             "-o com.docker.network.bridge.gateway_mode_ipv4=routed", "has no effect",
             "-o com.docker.network.host_ipv4=192.0.2.1", "has no effect",
             "-o com.docker.network.mtu=1300", "spelling")
-        .forEach(
-            (flags, message) ->
-                assertRefused(
-                    one,
-                    "docker network create -d weft --ipam-driver weft " + flags + " bad",
-                    message));
+        .forEach((flags, message) ->
+            assertRefused(
+                one,
+                "docker network create -d weft --ipam-driver weft " + flags + " bad",
+                message));
   }
 
   private boolean hasCompose(String minimum) {

@@ -125,21 +125,19 @@ class DockerDifferentialTest {
       }
       assertSame(hosts, history)
           .endpointsByAddress()
-          .forEach(
-              (ip, endpoint) -> {
-                if (!endpoint.endsWith(DockerOperations.LOCAL)) {
-                  softly
-                      .assertThat(ip)
-                      .as("%s after %s", endpoint, history)
-                      .isEqualTo(addresses.computeIfAbsent(endpoint, _ -> ip));
-                }
-              });
+          .forEach((ip, endpoint) -> {
+            if (!endpoint.endsWith(DockerOperations.LOCAL)) {
+              softly
+                  .assertThat(ip)
+                  .as("%s after %s", endpoint, history)
+                  .isEqualTo(addresses.computeIfAbsent(endpoint, _ -> ip));
+            }
+          });
     }
-    onEachHost(
-        host ->
-            hosts
-                .host(host)
-                .sh("docker ps -aq | xargs -r docker rm -f; rm -rf " + DockerOperations.SICK));
+    onEachHost(host ->
+        hosts
+            .host(host)
+            .sh("docker ps -aq | xargs -r docker rm -f; rm -rf " + DockerOperations.SICK));
   }
 
   /** Returns what was observed on Weft. */

@@ -144,13 +144,12 @@ class DockerDriverTest {
       serve(one, "latecomer", "-p 8081:80");
       awaitOutput(hosts.router(), "curl -sSm3 http://192.0.2.1:8081", "latecomer");
       awaitOutput(one, "curl -sSm3 'http://[::1]:8081'", "latecomer");
-      eventually(
-          () ->
-              assertThat(one.client().status().warnings())
-                  .filteredOn(warning -> warning.code().equals("port-conflict"))
-                  .singleElement()
-                  .asString()
-                  .contains("8081"));
+      eventually(() ->
+          assertThat(one.client().status().warnings())
+              .filteredOn(warning -> warning.code().equals("port-conflict"))
+              .singleElement()
+              .asString()
+              .contains("8081"));
       one.sh("docker rm -f latecomer");
     } finally {
       two.sh("weft service rm rivals");
@@ -206,17 +205,14 @@ class DockerDriverTest {
                 .lines()
                 .filter(line -> line.contains("src 10.32.")))
         .hasSize(2);
-    eventually(
-        () ->
-            assertThat(one.sh("docker exec app ping -c1 -W1 224.0.0.1"))
-                .contains(address(two, "listener")));
+    eventually(() ->
+        assertThat(one.sh("docker exec app ping -c1 -W1 224.0.0.1"))
+            .contains(address(two, "listener")));
 
     createNetwork(hosts, "second", "--subnet 10.78.0.0/16");
     two.sh("docker network connect second listener; docker network disconnect blue listener");
-    eventually(
-        () ->
-            assertThat(two.sh("docker exec listener ip route get 224.0.0.251"))
-                .contains("src 10.78."));
+    eventually(() ->
+        assertThat(two.sh("docker exec listener ip route get 224.0.0.251")).contains("src 10.78."));
   }
 
   @Test
@@ -288,11 +284,10 @@ class DockerDriverTest {
 
     two.sh(
         "echo '{name: later, network: guarded, select: {k200: v}, allow: [{ports: [icmp]}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
-    eventually(
-        () ->
-            assertThat(two.succeeds("docker exec stranger ping -c1 -W1 10.71.5.5"))
-                .as("a dropped label returns for a new policy")
-                .isTrue());
+    eventually(() ->
+        assertThat(two.succeeds("docker exec stranger ping -c1 -W1 10.71.5.5"))
+            .as("a dropped label returns for a new policy")
+            .isTrue());
 
     String labels = "weft endpoint inspect guarded/safe";
     assertThat(one.sh(labels)).doesNotContain("k199");
@@ -306,16 +301,16 @@ class DockerDriverTest {
     createNetwork(hosts, "jail", "--subnet 10.79.0.0/16");
     two.sh(
         """
-    weft policy apply - <<EOF
-    apiVersion: networking.k8s.io/v1
-    kind: NetworkPolicy
-    metadata: {name: jail, namespace: jail}
-    spec:
-      podSelector: {matchLabels: {role: inmate}}
-      policyTypes: [Egress]
-      egress: [{to: [{ipBlock: {cidr: 192.0.2.0/24, except: [192.0.2.254/32]}}]}]
-    EOF
-    """);
+        weft policy apply - <<EOF
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: jail, namespace: jail}
+        spec:
+          podSelector: {matchLabels: {role: inmate}}
+          policyTypes: [Egress]
+          egress: [{to: [{ipBlock: {cidr: 192.0.2.0/24, except: [192.0.2.254/32]}}]}]
+        EOF
+        """);
     String ping = " busybox ping -c20 -i0.02 -W1 192.0.2.254";
     for (String ports : List.of("", " -p 8078:80")) {
       assertThat(two.run("docker run --rm --network jail -l role=inmate" + ports + ping).out())
@@ -360,10 +355,9 @@ class DockerDriverTest {
   void aNameClashIsReportedAndNothingIsOverwritten() {
     String id = two.sh("docker network create red");
     one.sh("weft network create red");
-    eventually(
-        () ->
-            assertThat(two.sh("weft events"))
-                .contains("docker-network-failed", "already has a network named 'red'"));
+    eventually(() ->
+        assertThat(two.sh("weft events"))
+            .contains("docker-network-failed", "already has a network named 'red'"));
     two.sh("docker network create -d weft --ipam-driver weft --ipam-opt network=red other");
     serve(two, "guest", "--network other");
     assertThat(names(two, "red")).containsExactly("guest");
@@ -408,10 +402,8 @@ class DockerDriverTest {
         """);
     two.sh("docker compose -f /run/replicas.yaml up -d --pull never");
     awaitOutput(one, "docker exec app nslookup -type=a web | grep -c '^Address: 10.32'", "2");
-    eventually(
-        () ->
-            assertThat(names(one, "shop_back"))
-                .containsExactlyInAnyOrder("shop-web-1", "shop-web-2"));
+    eventually(() ->
+        assertThat(names(one, "shop_back")).containsExactlyInAnyOrder("shop-web-1", "shop-web-2"));
     awaitNetwork(hosts, "shop_back");
     Files.copy(two.path("/run/replicas.yaml"), one.path("/run/replicas.yaml"));
     one.sh("docker compose -f /run/replicas.yaml create --pull never");

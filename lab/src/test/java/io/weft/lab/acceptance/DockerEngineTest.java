@@ -122,13 +122,12 @@ class DockerEngineTest {
     awaitOutput(host, "curl -sSm3 127.0.0.1:8083", "single");
     serve(host, "later", "--network spare");
     for (String name : List.of("single", "later")) {
-      eventually(
-          () ->
-              assertThat(
-                      host.sh(
-                          "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) ip route get 192.0.2.254"
-                              .formatted(name)))
-                  .contains("mtu 1300"));
+      eventually(() ->
+          assertThat(
+                  host.sh(
+                      "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) ip route get 192.0.2.254"
+                          .formatted(name)))
+              .contains("mtu 1300"));
     }
     host.sh("docker rm -f single later; weft network update spare --docker-interfaces hidden");
     host.sh("docker restart old");

@@ -49,7 +49,8 @@ class DockerFaultsTest {
     serve(two, "db", "--network blue --restart always -l app=db");
     eventually(() -> assertThat(names(one, "blue")).contains("db"));
     assertThat(
-            one.sh("docker run --rm --network blue -l app=web busybox timeout 20 wget -qO- http://db"))
+            one.sh(
+                "docker run --rm --network blue -l app=web busybox timeout 20 wget -qO- http://db"))
         .as("the first container that this agent sees")
         .isEqualTo("db");
     serve(one, "web", "--network blue -l app=web -l org.opencontainers.image.title=web");
@@ -109,15 +110,14 @@ class DockerFaultsTest {
     String ip = address(two, "doomed");
     two.sh("docker network create --ipam-driver weft --subnet 10.61.0.0/16 routed");
     serve(two, "bridged", "--network routed");
-    assertLossless(
-        () -> {
-          two.killAgent();
-          awaitOutput(two, fetch("db", "doomed"), "doomed");
-          awaitOutput(two, fetch("db", "web"), "web");
-          two.sh("docker rm -f doomed bridged");
-          two.startAgent();
-          eventually(() -> assertThat(names(two, "blue")).contains("web").doesNotContain("doomed"));
-        });
+    assertLossless(() -> {
+      two.killAgent();
+      awaitOutput(two, fetch("db", "doomed"), "doomed");
+      awaitOutput(two, fetch("db", "web"), "web");
+      two.sh("docker rm -f doomed bridged");
+      two.startAgent();
+      eventually(() -> assertThat(names(two, "blue")).contains("web").doesNotContain("doomed"));
+    });
     assertThat(two.sh("weft events")).containsPattern("endpoint-(released|undone).*doomed");
     assertThat(two.sh("docker run --rm --network blue --ip " + ip + " busybox ip addr"))
         .contains(ip);
@@ -134,10 +134,9 @@ class DockerFaultsTest {
     eventually(() -> assertThat(names(one, "blue")).contains("owner"));
     two.killAgent();
     try {
-      eventually(
-          () ->
-              assertThat(one.client().members().members())
-                  .anyMatch(member -> member.state().equals("failed")));
+      eventually(() ->
+          assertThat(one.client().members().members())
+              .anyMatch(member -> member.state().equals("failed")));
       assertRefused(one, "docker run --rm " + mac + " busybox true", "in use by 'owner'");
     } finally {
       two.startAgent();
@@ -147,21 +146,18 @@ class DockerFaultsTest {
 
   @Test
   void liveRestoreKeepsTraffic() {
-    assertLossless(
-        () -> {
-          one.killDocker();
-          one.sh(
-              "echo '{name: late, network: blue, select: {org.opencontainers.image.title: web}, allow: [{ports: [tcp/80]}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
-          eventually(
-              () ->
-                  assertThat(two.run("docker exec db ping -c1 -W1 web").out())
-                      .as("a policy on a dropped label, without the engine")
-                      .contains("100% packet loss"));
-          one.startDocker(LIVE_RESTORE);
-          assertThat(
-                  one.sh("docker run --rm --network blue busybox timeout 20 wget -qO- http://web"))
-              .isEqualTo("web");
-        });
+    assertLossless(() -> {
+      one.killDocker();
+      one.sh(
+          "echo '{name: late, network: blue, select: {org.opencontainers.image.title: web}, allow: [{ports: [tcp/80]}]}' >/run/p.yaml; weft policy apply /run/p.yaml");
+      eventually(() ->
+          assertThat(two.run("docker exec db ping -c1 -W1 web").out())
+              .as("a policy on a dropped label, without the engine")
+              .contains("100% packet loss"));
+      one.startDocker(LIVE_RESTORE);
+      assertThat(one.sh("docker run --rm --network blue busybox timeout 20 wget -qO- http://web"))
+          .isEqualTo("web");
+    });
   }
 
   @Test

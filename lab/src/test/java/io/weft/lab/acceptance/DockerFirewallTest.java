@@ -152,18 +152,17 @@ class DockerFirewallTest {
   void anOrdinaryStartRunsNoFirewallProgram() {
     run("hidden");
     // The agent also reads the rules once a minute, so a single attempt could see that.
-    eventually(
-        () ->
-            assertThat(
-                    host.sh(
-                        """
-                        : >/run/nft-calls
-                        for flags in '-p 8080:80 -p 127.0.0.1:8081:80' ''; do
-                          docker run --rm --network hidden-net $flags busybox true
-                        done
-                        cat /run/nft-calls
-                        """))
-                .isEmpty());
+    eventually(() ->
+        assertThat(
+                host.sh(
+                    """
+                    : >/run/nft-calls
+                    for flags in '-p 8080:80 -p 127.0.0.1:8081:80' ''; do
+                      docker run --rm --network hidden-net $flags busybox true
+                    done
+                    cat /run/nft-calls
+                    """))
+            .isEmpty());
   }
 
   @Test

@@ -47,13 +47,12 @@ final class DockerHosts implements AutoCloseable {
   /** Hosts with both engines running and both agents in one cluster. */
   static DockerHosts start(String name) throws IOException {
     return create(name)
-        .prepare(
-            hosts ->
-                CompletableFuture.allOf(
-                        inBackground(hosts.host(1)::startDocker),
-                        inBackground(hosts.host(2)::startDocker),
-                        inBackground(hosts::startCluster))
-                    .join());
+        .prepare(hosts ->
+            CompletableFuture.allOf(
+                    inBackground(hosts.host(1)::startDocker),
+                    inBackground(hosts.host(2)::startDocker),
+                    inBackground(hosts::startCluster))
+                .join());
   }
 
   /**

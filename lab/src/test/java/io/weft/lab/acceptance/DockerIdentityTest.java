@@ -127,9 +127,8 @@ final class DockerIdentityTest {
   @Test
   void postgresRefusesAnotherIdentityOrNone() {
     String client = "docker exec -e %s orders" + QUERY;
-    eventually(
-        () ->
-            assertRefused(worker, client.formatted("PGSSLCERT=/none"), "valid client certificate"));
+    eventually(() ->
+        assertRefused(worker, client.formatted("PGSSLCERT=/none"), "valid client certificate"));
     assertRefused(worker, client.formatted("PGSSLMODE=disable"), "no pg_hba.conf entry");
     String asDb =
         "docker exec -e PGSSLCERT=/svid/svid.pem -e PGSSLKEY=/svid/svid_key.pem db" + QUERY;
@@ -247,19 +246,17 @@ final class DockerIdentityTest {
   }
 
   private static void assertServed(Host host, String container, String identity) {
-    eventually(
-        () ->
-            assertThat(host.sh(FETCH_SVID.formatted(container, 1)))
-                .contains("spiffe://weft/" + identity));
+    eventually(() ->
+        assertThat(host.sh(FETCH_SVID.formatted(container, 1)))
+            .contains("spiffe://weft/" + identity));
   }
 
   /** Waits for the API to listen, but no attempt may yield an SVID. */
   private static void assertDenied(Host host, String container) {
     StringBuilder responses = new StringBuilder();
-    eventually(
-        () ->
-            assertThat(responses.append(host.sh(FETCH_SVID.formatted(container, 10))))
-                .contains("grpc-status: 7"));
+    eventually(() ->
+        assertThat(responses.append(host.sh(FETCH_SVID.formatted(container, 10))))
+            .contains("grpc-status: 7"));
     assertThat(responses).doesNotContain("spiffe://weft/");
   }
 

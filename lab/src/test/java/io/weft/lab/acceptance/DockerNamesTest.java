@@ -360,10 +360,9 @@ class DockerNamesTest {
     awaitOutput(one, fetch("mixed", "db"), "blog-db");
     assertThat(one.sh(dig("mixed", "-x " + address(one, "blog-db"))))
         .isEqualTo("blog-db.blog_default.");
-    eventually(
-        () ->
-            assertThat(one.sh(HEALTH))
-                .containsPattern("does not cover interface eth. of endpoint mixed\""));
+    eventually(() ->
+        assertThat(one.sh(HEALTH))
+            .containsPattern("does not cover interface eth. of endpoint mixed\""));
     String port = one.sh(inside("mixed") + "ss -Hlun src 127.0.0.11 | grep -oP '11:\\K\\d+'");
     List<String> direct = List.of("-b 127.0.0.12", "-b 127.0.0.12 +tcp", "-p " + port);
     for (String flags : direct) {

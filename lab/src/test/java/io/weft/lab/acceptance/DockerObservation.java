@@ -77,9 +77,8 @@ final class DockerObservation {
               onBridges));
       container
           .at("/NetworkSettings/Networks")
-          .forEachEntry(
-              (name, network) ->
-                  endpointsByAddress.put(network.path("IPAddress").asString(), slot + "@" + name));
+          .forEachEntry((name, network) ->
+              endpointsByAddress.put(network.path("IPAddress").asString(), slot + "@" + name));
       if (labels.has("weft.service.name")) {
         labelled.add(slot);
       }
@@ -114,11 +113,10 @@ final class DockerObservation {
   /** Whether a service is still on a network that its container has left. */
   boolean hasMovingService(Map<String, String> networkByService) {
     return labelled.stream()
-        .anyMatch(
-            slot -> {
-              String network = networkByService.get(DockerOperations.SERVICE + slot);
-              return network != null && !isOn(slot, network);
-            });
+        .anyMatch(slot -> {
+          String network = networkByService.get(DockerOperations.SERVICE + slot);
+          return network != null && !isOn(slot, network);
+        });
   }
 
   /** Bridges have no services, so these facts follow from the containers' labels and health. */
@@ -171,35 +169,31 @@ final class DockerObservation {
   /** One line for each lookup or request that succeeds. */
   Set<String> probe() {
     Map<String, CompletableFuture<String>> probes = new TreeMap<>();
-    namespaces.forEach(
-        (slot, netns) -> {
-          for (String name : names()) {
-            probes.put(slot + " resolves " + name, in(netns, () -> resolve(name)));
-          }
-          for (int backend = 0; backend < DockerOperations.CONTAINERS; backend++) {
-            String service = DockerOperations.SERVICE + backend;
-            probes.put(slot + " reaches " + service, in(netns, () -> getByName(service)));
-          }
-          endpointsByAddress.forEach(
-              (ip, endpoint) -> {
-                probes.put(slot + " reaches " + endpoint, in(netns, () -> get(ip, 80)));
-                probes.put(slot + " names " + endpoint, in(netns, () -> reverse(ip)));
-              });
-          probes.put(slot + " reaches outside", in(netns, () -> get("192.0.2.254", 80)));
-          int port = DockerOperations.FIRST_PORT + Integer.parseInt(slot);
-          String host = "192.0.2." + hostOfSlot.applyAsInt(Integer.parseInt(slot));
-          probes.put("outside reaches port " + port, in(outside, () -> get(host, port)));
-          namespaces.forEach(
-              (client, from) ->
-                  probes.put(client + " reaches port " + port, in(from, () -> get(host, port))));
-        });
+    namespaces.forEach((slot, netns) -> {
+      for (String name : names()) {
+        probes.put(slot + " resolves " + name, in(netns, () -> resolve(name)));
+      }
+      for (int backend = 0; backend < DockerOperations.CONTAINERS; backend++) {
+        String service = DockerOperations.SERVICE + backend;
+        probes.put(slot + " reaches " + service, in(netns, () -> getByName(service)));
+      }
+      endpointsByAddress.forEach((ip, endpoint) -> {
+        probes.put(slot + " reaches " + endpoint, in(netns, () -> get(ip, 80)));
+        probes.put(slot + " names " + endpoint, in(netns, () -> reverse(ip)));
+      });
+      probes.put(slot + " reaches outside", in(netns, () -> get("192.0.2.254", 80)));
+      int port = DockerOperations.FIRST_PORT + Integer.parseInt(slot);
+      String host = "192.0.2." + hostOfSlot.applyAsInt(Integer.parseInt(slot));
+      probes.put("outside reaches port " + port, in(outside, () -> get(host, port)));
+      namespaces.forEach((client, from) ->
+          probes.put(client + " reaches port " + port, in(from, () -> get(host, port))));
+    });
     Set<String> facts = new TreeSet<>();
-    probes.forEach(
-        (probe, result) -> {
-          if (!result.join().isEmpty()) {
-            facts.add(probe + ": " + result.join());
-          }
-        });
+    probes.forEach((probe, result) -> {
+      if (!result.join().isEmpty()) {
+        facts.add(probe + ": " + result.join());
+      }
+    });
     starts.forEach(
         (slot, report) -> report.facts().forEach(fact -> facts.add(slot + " starts with " + fact)));
     return facts;

@@ -115,12 +115,11 @@ class DockerPublishedPortsTest {
     assertOnly(OFFICE, STRANGER, port);
     assertClosed(STRANGER6, "[2001:db8::1]:5432");
     assertThat(one.succeeds("curl -sm1 localhost:5432")).as("the host").isFalse();
-    eventually(
-        () ->
-            assertThat(one.sh(steps.get(2)))
-                .contains("allowed by policy db")
-                .containsPattern(OFFICE + ".*db.*allowed")
-                .containsPattern(STRANGER + ".*db.*denied"));
+    eventually(() ->
+        assertThat(one.sh(steps.get(2)))
+            .contains("allowed by policy db")
+            .containsPattern(OFFICE + ".*db.*allowed")
+            .containsPattern(STRANGER + ".*db.*denied"));
     assertThat(one.succeeds("weft policy explain " + STRANGER + " db tcp/5432")).isFalse();
     assertThat(one.run("weft explain " + STRANGER + " db tcp/5432").out())
         .contains("no rule allows this source");

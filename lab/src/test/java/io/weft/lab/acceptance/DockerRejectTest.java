@@ -25,14 +25,12 @@ echo '{name: %1$s, network: %1$s, select: {}, reject: true,
   egress: [{domain: "w*.example.com:443"}]}' | weft policy apply -
 """
               .formatted(mode));
-      until(
-          "Docker has the network", () -> host.succeeds("docker network inspect " + mode));
+      until("Docker has the network", () -> host.succeeds("docker network inspect " + mode));
       String curl =
           "docker run --rm --network " + mode + " curl curl -s -m 60 -w 'exit=%{exitcode} '";
       // curl exits 7 if it is refused, and 28 after a timeout.
       assertThat(
-              host.sh(
-                  curl + " http://198.51.100.2 http://www.example.com https://www.example.com"))
+              host.sh(curl + " http://198.51.100.2 http://www.example.com https://www.example.com"))
           .as(mode)
           .startsWith("exit=7 exit=7 hello from www.example.com");
     }

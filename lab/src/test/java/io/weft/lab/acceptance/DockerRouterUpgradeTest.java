@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Containers keep their connections in an upgrade, and return after a reboot. One is behind the last
- * release's router. The other gets its uplink while no agent runs, so this build must move it.
+ * Containers keep their connections in an upgrade, and return after a reboot. One is behind the
+ * last release's router. The other gets its uplink while no agent runs, so this build must move it.
  */
 @Tag("slow")
 final class DockerRouterUpgradeTest {
@@ -63,9 +63,8 @@ final class DockerRouterUpgradeTest {
       host.startAgent();
       assertBehindTheRouter();
       assertConnectionsCarry("after");
-      eventually(
-          () ->
-              assertThat(host.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
+      eventually(() ->
+          assertThat(host.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
       host.sh("docker exec quiet ping -c1 -W10 192.0.2.254");
       eventually(() -> assertThat(host.client().status().warnings()).isEmpty());
 

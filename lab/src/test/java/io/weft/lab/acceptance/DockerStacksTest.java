@@ -101,10 +101,9 @@ class DockerStacksTest {
     writeComposeFile("{driver: weft, ipam: {driver: weft}}");
     atOnce(COMPOSE + "up -d", COMPOSE + "up -d");
     String remote = address(two, "shop-web-1");
-    eventually(
-        () ->
-            assertThat(one.sh("docker exec shop-web-1 nslookup -type=a web"))
-                .contains(remote, address(one, "shop-web-1")));
+    eventually(() ->
+        assertThat(one.sh("docker exec shop-web-1 nslookup -type=a web"))
+            .contains(remote, address(one, "shop-web-1")));
     two.sh(COMPOSE + "up -d --force-recreate");
     assertThat(address(two, "shop-web-1")).isEqualTo(remote);
     eventually(() -> one.sh("docker exec shop-web-1 ping -c1 -W1 " + remote));

@@ -96,13 +96,12 @@ class DockerUfwTest {
       eventually(() -> assertThat(getsOut("app")).isFalse());
       one.sh("ufw route delete deny out on eth0");
       awaitOutput(one, fetch("app", OUTSIDE), "site");
-      eventually(
-          () -> {
-            one.sh("iptables -Z ufw-after-logging-forward; " + fetch("app", OUTSIDE));
-            assertThat(outside.sh("curl -sSm3 192.0.2.1:8080")).isEqualTo("app");
-            assertThat(one.sh("iptables -vS ufw-after-logging-forward"))
-                .containsPattern("-c 0 0 .*UFW BLOCK");
-          });
+      eventually(() -> {
+        one.sh("iptables -Z ufw-after-logging-forward; " + fetch("app", OUTSIDE));
+        assertThat(outside.sh("curl -sSm3 192.0.2.1:8080")).isEqualTo("app");
+        assertThat(one.sh("iptables -vS ufw-after-logging-forward"))
+            .containsPattern("-c 0 0 .*UFW BLOCK");
+      });
     }
 
     one.sh("ufw default reject routed");
@@ -136,10 +135,8 @@ class DockerUfwTest {
             + " | weft policy apply -");
     outside.sh(
         "ip address add 192.0.2.253/24 dev $(ip -o address show to 192.0.2.254 | awk '{print $2}')");
-    eventually(
-        () ->
-            assertThat(outside.succeeds("curl -sm2 --interface 192.0.2.253 192.0.2.1:8082"))
-                .isFalse());
+    eventually(() ->
+        assertThat(outside.succeeds("curl -sm2 --interface 192.0.2.253 192.0.2.1:8082")).isFalse());
     awaitOutput(outside, "curl -sSm3 192.0.2.1:8082", "app");
     one.sh("weft policy rm lan");
 
@@ -177,9 +174,8 @@ class DockerUfwTest {
     awaitOutput(one, "docker info -f '{{.LiveRestoreEnabled}}'", "true");
     one.stopDocker();
     startDocker("--iptables=false");
-    eventually(
-        () ->
-            assertThat(String.valueOf(one.client().status().warnings())).contains("still has NAT"));
+    eventually(() ->
+        assertThat(String.valueOf(one.client().status().warnings())).contains("still has NAT"));
     one.sh("docker restart app");
     awaitOutput(one, "curl -sSm3 localhost:8083", "app");
     assertClosed("192.0.2.1:8083");

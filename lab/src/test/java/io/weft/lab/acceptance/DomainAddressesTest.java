@@ -41,28 +41,27 @@ class DomainAddressesTest {
         "sh -c 'mkdir -p /run/www; echo tools >/run/www/index.html; exec busybox httpd -f -p 8099 -h /run/www'");
     host.sh(
         """
-  echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
-  weft network create jobs --subnet 10.70.0.0/16 --subnet6 fd00:70::/64
-  """);
-    until(
-        "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
+        echo 1 >/proc/sys/net/ipv6/conf/all/forwarding
+        weft network create jobs --subnet 10.70.0.0/16 --subnet6 fd00:70::/64
+        """);
+    until("Docker has the network", () -> host.succeeds("docker network inspect jobs"));
     host.sh(RUN + ADDED + "-d --name job busybox sleep 3600");
     nestNamespace(host);
     nestEngine(host);
     assertSuggestionHasTheNames(host, started);
     host.sh(
         """
-  weft policy apply - <<END
-  name: ci
-  network: jobs
-  select: {app: ci}
-  egress:
-    - {domain: "*.example.com", ports: [tcp/80]}
-    - {domain: host.docker.internal, private: [172.16.0.0/12], ports: [tcp/8099]}
-    - {domain: ns.example.net, ports: [tcp/53]}
-    - {cidr: 203.0.113.54/32, ports: [tcp/53]}
-  END
-  """);
+        weft policy apply - <<END
+        name: ci
+        network: jobs
+        select: {app: ci}
+        egress:
+          - {domain: "*.example.com", ports: [tcp/80]}
+          - {domain: host.docker.internal, private: [172.16.0.0/12], ports: [tcp/8099]}
+          - {domain: ns.example.net, ports: [tcp/53]}
+          - {cidr: 203.0.113.54/32, ports: [tcp/53]}
+        END
+        """);
     assertOutsideServersAreReplaced(host);
     assertAllowedServersAreReached(host);
     assertBuildStepReachesItsSite(host);
@@ -75,26 +74,26 @@ class DomainAddressesTest {
   private static void nestNamespace(Host host) {
     host.sh(
         """
-    ln -s $(docker inspect -f '{{.NetworkSettings.SandboxKey}}' job) /run/job.net
-    ip netns add nested
-    nsenter --net=/run/job.net sh -e <<END
-    echo 1 | tee /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding
-    echo 0 | tee /proc/sys/net/ipv6/conf/default/disable_ipv6 /proc/sys/net/ipv6/conf/default/accept_dad
-    ip -6 route replace default dev eth0
-        ip link add br0 up type bridge
-    ip address add 172.30.0.1/24 dev br0
-    ip address add fd30::1/64 dev br0 nodad
-    ip link add veth0 up master br0 type veth peer eth0 netns nested
-    nft 'table ip engine { chain out { type nat hook postrouting priority 100; ip saddr 172.30.0.0/24 masquerade; }; }'
-    END
-    ip -n nested -batch - <<END
-    link set eth0 up
-    address add 172.30.0.2/24 dev eth0
-    address add fd30::2/64 dev eth0 nodad
-    route add default via 172.30.0.1
-    route add ::/0 via fd30::1
-    END
-    """);
+        ln -s $(docker inspect -f '{{.NetworkSettings.SandboxKey}}' job) /run/job.net
+        ip netns add nested
+        nsenter --net=/run/job.net sh -e <<END
+        echo 1 | tee /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding
+        echo 0 | tee /proc/sys/net/ipv6/conf/default/disable_ipv6 /proc/sys/net/ipv6/conf/default/accept_dad
+        ip -6 route replace default dev eth0
+            ip link add br0 up type bridge
+        ip address add 172.30.0.1/24 dev br0
+        ip address add fd30::1/64 dev br0 nodad
+        ip link add veth0 up master br0 type veth peer eth0 netns nested
+        nft 'table ip engine { chain out { type nat hook postrouting priority 100; ip saddr 172.30.0.0/24 masquerade; }; }'
+        END
+        ip -n nested -batch - <<END
+        link set eth0 up
+        address add 172.30.0.2/24 dev eth0
+        address add fd30::2/64 dev eth0 nodad
+        route add default via 172.30.0.1
+        route add ::/0 via fd30::1
+        END
+        """);
   }
 
   /** Starts a second engine in the job's network namespace, as Docker-in-Docker does. */
@@ -113,11 +112,10 @@ class DomainAddressesTest {
     assertBuildStepReachesItsSite(host);
     host.sh("docker exec job timeout 60 wget -qO- added.example.com");
     host.sh(NESTED + DIG + "+tcp @192.0.2.254 www.example.com");
-    DockerChecks.eventually(
-        () ->
-            assertThat(host.sh("weft policy suggest jobs --domains" + DockerChecks.since(started)))
-                .contains("step.example.com", "added.example.com", "www.example.com")
-                .doesNotContain("198.51.100.", "added.example.org"));
+    DockerChecks.eventually(() ->
+        assertThat(host.sh("weft policy suggest jobs --domains" + DockerChecks.since(started)))
+            .contains("step.example.com", "added.example.com", "www.example.com")
+            .doesNotContain("198.51.100.", "added.example.org"));
   }
 
   private static void assertBuildStepReachesItsSite(Host host) {
@@ -171,8 +169,7 @@ class DomainAddressesTest {
     assertThat(host.succeeds(attempt + "added.example.org")).isFalse();
     host.sh(
         "echo '{name: more, network: jobs, select: {}, egress: [{domain: added.example.org}]}' | weft policy apply -");
-    until(
-        "the new rule opens it", () -> host.succeeds(JOB + "curl -m 2 198.51.100.21"));
+    until("the new rule opens it", () -> host.succeeds(JOB + "curl -m 2 198.51.100.21"));
     assertThat(host.succeeds(attempt + "edited.example.com")).isFalse();
   }
 }

@@ -62,8 +62,7 @@ class DomainEgressTest {
     }
     assertThat(denials(host)).containsOnly("packets 0");
     for (String url :
-        List.of(
-            "inner.example.com", "www.example.com:8443", "198.51.100.2", "[2001:db8:100::2]")) {
+        List.of("inner.example.com", "www.example.com:8443", "198.51.100.2", "[2001:db8:100::2]")) {
       assertThat(host.run(CURL + "-m 0.5 -g 'https://" + url + "'").code())
           .as(url)
           .isEqualTo(CURL_TIMEOUT);
@@ -86,8 +85,7 @@ class DomainEgressTest {
     host.killAgent();
     assertCachedAddressesWork(host);
     host.startAgent();
-    until(
-        "a new name opens", () -> host.succeeds(CURL + "-m 10 https://late.example.com"));
+    until("a new name opens", () -> host.succeeds(CURL + "-m 10 https://late.example.com"));
     assertCachedAddressesWork(host);
     host.sh("touch /run/resume");
     until("the connection resumes", () -> host.log("idle").contains("from after"));
@@ -112,18 +110,17 @@ class DomainEgressTest {
         host.sh(
             "weft network create %1$s --subnet 10.7%2$d.0.0/16 --docker-interfaces %1$s"
                 .formatted(mode, modes.indexOf(mode)));
-        until(
-            "Docker has the network", () -> host.succeeds("docker network inspect " + mode));
+        until("Docker has the network", () -> host.succeeds("docker network inspect " + mode));
         host.spawn(
             mode,
             "docker run --name %s --network %<s --label app=%<s %s busybox "
                     .formatted(mode, mode.equals("hidden") ? "--dns " + Internet.RESOLVER : "")
                 + """
-            sh -c 'for name in other.example.net inner.example.com; do nslookup $name; done
-              (printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n"
-              until [ -e /resume ]; do sleep 0.2; done
-              printf "GET / HTTP/1.1\\r\\nHost: after\\r\\n\\r\\n"; sleep 3600) | nc feed.example.com 80'
-            """);
+                sh -c 'for name in other.example.net inner.example.com; do nslookup $name; done
+                  (printf "GET / HTTP/1.1\\r\\nHost: before\\r\\n\\r\\n"
+                  until [ -e /resume ]; do sleep 0.2; done
+                  printf "GET / HTTP/1.1\\r\\nHost: after\\r\\n\\r\\n"; sleep 3600) | nc feed.example.com 80'
+                """);
         until("the connection opens", () -> host.log(mode).contains("from before"));
       }
       forgeAnswer(host);
@@ -150,8 +147,7 @@ class DomainEgressTest {
     Host host = hosts.host(1);
     new Internet(hosts, "host-record=www.example.com,198.51.100.1").connect(host);
     host.sh("weft network create jobs --subnet 10.70.0.0/16");
-    until(
-        "Docker has the network", () -> host.succeeds("docker network inspect jobs"));
+    until("Docker has the network", () -> host.succeeds("docker network inspect jobs"));
     host.sh("docker run -d --name job --network jobs busybox sleep 3600");
     String dig = "nsenter -n -t $(docker inspect -f {{.State.Pid}} job) dig -r @127.0.0.11 ";
     String apply = "echo '{name: none, network: jobs, select: {}, %s}' | weft policy apply -";
@@ -162,14 +158,12 @@ class DomainEgressTest {
             host.sh(dig + "www.example.com").contains("198.51.100.1")
                 && host.succeeds("weft flows | grep 'jobs .*www.example.com.*would-deny'"));
     host.sh(apply.formatted("egress: []"));
-    until(
-        "the name is refused", () -> host.sh(dig + "www.example.com").contains("NXDOMAIN"));
+    until("the name is refused", () -> host.sh(dig + "www.example.com").contains("NXDOMAIN"));
     assertThat(host.sh(dig + "+short job")).startsWith("10.70.");
     assertThat(host.run("weft policy explain job www.example.com tcp/443").out())
         .contains("the lookup is refused");
     host.killAgent();
-    until(
-        "the standby serves", () -> host.run(dig + "+short job").out().startsWith("10.70."));
+    until("the standby serves", () -> host.run(dig + "+short job").out().startsWith("10.70."));
     assertThat(host.sh(dig + "www.example.com")).contains("NXDOMAIN");
     host.startAgent();
     host.sh(apply.formatted("egress: [{ports: [udp/53]}]"));
@@ -210,8 +204,7 @@ class DomainEgressTest {
         - {network: one, name: cdn.example.com, type: CNAME, values: [cdn.example.net]}' >/run/dns.yaml
         weft apply -f /run/dns.yaml
         """);
-    until(
-        "the records resolve", () -> host.succeeds("docker exec one ping -c1 a.apps.example"));
+    until("the records resolve", () -> host.succeeds("docker exec one ping -c1 a.apps.example"));
     String get = "docker exec one wget -qO- http://";
     assertThat(host.sh(get + "other 2>&1 || true")).contains("bad address");
     assertThat(host.succeeds("docker exec one nc -w 1 fixed.example.net 80")).isFalse();
@@ -303,18 +296,17 @@ class DomainEgressTest {
       hosts.startCluster();
       host.sh(
           """
-      weft network create jobs
-      echo '{name: ci, network: jobs, select: {app: ci}, egress: [{domain: www.example.com}]}' | weft policy apply -
-      """);
+          weft network create jobs
+          echo '{name: ci, network: jobs, select: {app: ci}, egress: [{domain: www.example.com}]}' | weft policy apply -
+          """);
       DockerChecks.awaitOutput(host, "docker network inspect -f '{{.Driver}}' jobs", "weft");
       host.sh(
           "docker run -d --restart always --stop-signal KILL --name job --network jobs -l app=ci busybox sh -c 'while :; do nslookup secret.example.com; sleep 0.05; done'");
       host.stopDocker();
       host.startDocker();
-      DockerChecks.eventually(
-          () ->
-              assertThat(host.sh("docker exec job nslookup -type=a www.example.com"))
-                  .contains("198.51.100.1"));
+      DockerChecks.eventually(() ->
+          assertThat(host.sh("docker exec job nslookup -type=a www.example.com"))
+              .contains("198.51.100.1"));
       assertThat(internet.queries())
           .contains("www.example.com")
           .noneMatch(name -> name.contains("secret"));

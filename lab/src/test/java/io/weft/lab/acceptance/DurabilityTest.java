@@ -119,20 +119,18 @@ final class DurabilityTest {
     Thread creator =
         Thread.ofPlatform()
             .daemon(true)
-            .start(
-                () -> {
-                  for (int i = 0; going.get() && i < 200; i++) {
-                    try {
-                      acknowledged.add(
-                          lab.client(client)
-                              .createNetwork(
-                                  NetworkCreation.overlay(
-                                      "loop" + i, "10.97." + i + ".0/24", null)));
-                    } catch (ApiException e) {
-                      refusals.add(String.valueOf(e.getMessage())); // it may or may not be there
-                    }
-                  }
-                });
+            .start(() -> {
+              for (int i = 0; going.get() && i < 200; i++) {
+                try {
+                  acknowledged.add(
+                      lab.client(client)
+                          .createNetwork(
+                              NetworkCreation.overlay("loop" + i, "10.97." + i + ".0/24", null)));
+                } catch (ApiException e) {
+                  refusals.add(String.valueOf(e.getMessage())); // it may or may not be there
+                }
+              }
+            });
     AcceptanceLab.until("some are acknowledged", () -> acknowledged.size() >= 5);
     lab.lab().kill(leader);
     int before = acknowledged.size();

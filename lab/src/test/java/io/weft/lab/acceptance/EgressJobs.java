@@ -156,25 +156,24 @@ final class EgressJobs {
   String composeFile() {
     String search = "dns_search: [missing.example.net, example.com]";
     return """
-        networks:
-          front: {external: true, name: $FRONT}
-          back: {external: true, name: $BACK}
-        services:
-          server: {image: busybox, networks: [front, back], command: httpd -f -h /etc}
-          pod: {image: busybox, networks: [front, back], %s}
-        """
+    networks:
+      front: {external: true, name: $FRONT}
+      back: {external: true, name: $BACK}
+    services:
+      server: {image: busybox, networks: [front, back], command: httpd -f -h /etc}
+      pod: {image: busybox, networks: [front, back], %s}
+    """
             .formatted(search)
         + jobs.stream()
             .filter(job -> job.layout().compose())
-            .map(
-                job ->
-                    "  %s: {image: %s, volumes: ['/run/jobs:/jobs'], command: sh /jobs/%s, %s, %s}\n"
-                        .formatted(
-                            job.name(),
-                            IMAGE,
-                            job.name(),
-                            job.layout().settings,
-                            job.layout() == Layout.SIDECAR ? "" : search))
+            .map(job ->
+                "  %s: {image: %s, volumes: ['/run/jobs:/jobs'], command: sh /jobs/%s, %s, %s}\n"
+                    .formatted(
+                        job.name(),
+                        IMAGE,
+                        job.name(),
+                        job.layout().settings,
+                        job.layout() == Layout.SIDECAR ? "" : search))
             .collect(joining());
   }
 

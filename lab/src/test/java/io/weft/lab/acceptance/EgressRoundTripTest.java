@@ -93,12 +93,11 @@ final class EgressRoundTripTest {
     List<String> restricted =
         seed % 3 == 1 ? networks : List.of(networks.get(seed % 3 == 0 ? 1 : 0));
     StringBuilder policy = new StringBuilder();
-    restricted.forEach(
-        network ->
-            policy
-                .append("---\n")
-                .append(host.sh("weft policy suggest --domains " + network))
-                .append('\n'));
+    restricted.forEach(network ->
+        policy
+            .append("---\n")
+            .append(host.sh("weft policy suggest --domains " + network))
+            .append('\n'));
     context += "\n" + policy;
     Files.writeString(host.path("/run/policy.yaml"), policy);
     host.sh("weft policy apply --audit /run/policy.yaml");
@@ -123,10 +122,8 @@ final class EgressRoundTripTest {
     host.sh(environment + "docker compose down -t 0");
     host.client().policies().policies().stream()
         .sorted(Comparator.comparing(p -> p.tests() == null))
-        .forEach(
-            p ->
-                host.client()
-                    .removePolicy(p.spec() == null ? p.name() : p.network() + "/" + p.name()));
+        .forEach(p ->
+            host.client().removePolicy(p.spec() == null ? p.name() : p.network() + "/" + p.name()));
     for (String network : networks) {
       until(network + " is removed", () -> host.succeeds("weft network rm " + network));
     }
@@ -164,15 +161,12 @@ final class EgressRoundTripTest {
   /** Omits lookups that fail anyway, and Docker's own queries, which Weft's resolver takes over. */
   private List<String> wouldDeny(List<String> networks) {
     return networks.stream()
-        .flatMap(
-            network ->
-                host
-                    .client()
-                    .get(
-                        "/v1/workload-flows?domains=true&network=" + network,
-                        WorkloadFlowsView.class)
-                    .flows()
-                    .stream())
+        .flatMap(network ->
+            host
+                .client()
+                .get("/v1/workload-flows?domains=true&network=" + network, WorkloadFlowsView.class)
+                .flows()
+                .stream())
         .filter(flow -> flow.verdict().equals(WorkloadFlowView.WOULD_DENY) && flow.passed())
         .map(flow -> Objects.requireNonNullElse(flow.to().domain(), flow.to().name()))
         .filter(destination -> !destination.equals(Internet.RESOLVER))

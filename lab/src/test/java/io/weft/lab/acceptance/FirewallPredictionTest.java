@@ -105,10 +105,10 @@ final class FirewallPredictionTest {
         .sh(
             PRELUDE
                 + """
-        ip link add wfb7 type bridge
-        sysctl -ew net.bridge.bridge-nf-call-iptables=0
-        iptables -P FORWARD DROP
-        """);
+                ip link add wfb7 type bridge
+                sysctl -ew net.bridge.bridge-nf-call-iptables=0
+                iptables -P FORWARD DROP
+                """);
     assertThat(bridgedDrop()).as("the agent overrides iptables").isEmpty();
     hosts
         .host(1)
@@ -126,9 +126,9 @@ final class FirewallPredictionTest {
         .sh(
             PRELUDE
                 + """
-        iptables -A INPUT -m state --state RELATED,ESTABLISHED -j ACCEPT
-        iptables -A INPUT -j REJECT --reject-with icmp-host-prohibited
-        """);
+                iptables -A INPUT -m state --state RELATED,ESTABLISHED -j ACCEPT
+                iptables -A INPUT -j REJECT --reject-with icmp-host-prohibited
+                """);
     String hint = portsCheck().hint();
     assertThat(hint).startsWith("iptables");
     hosts.host(1).sh(hint.substring(0, hint.indexOf(';')));

@@ -24,11 +24,10 @@ final class FirstTokensTest {
       until("the cluster exists", () -> first.log("up").contains("Weft is up"));
       String token = first.sh("cat /var/lib/weft/join-token");
       assertThat(List.of(first.log("up"), first.sh(INTO_JOURNAL)))
-          .allSatisfy(
-              log ->
-                  assertThat(log)
-                      .contains("/var/lib/weft/join-token")
-                      .doesNotContain(token, "WEFT_TOKEN"));
+          .allSatisfy(log ->
+              assertThat(log)
+                  .contains("/var/lib/weft/join-token")
+                  .doesNotContain(token, "WEFT_TOKEN"));
 
       String admin = first.sh("weft up").lines().toList().getLast();
       assertThat(admin).endsWith(token);

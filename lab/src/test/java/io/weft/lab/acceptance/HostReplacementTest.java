@@ -49,15 +49,13 @@ final class HostReplacementTest {
       eventually(() -> next.sh(SVID));
       assertThat(next.run("weft status").out()).doesNotContain("no certificate");
       assertThat(next.client().status().role()).isEqualTo("worker");
-      eventually(
-          () ->
-              assertThat(admin.sh("weft route ls")).containsPattern("192.168.77.0/24 .*h2 .* 7 "));
+      eventually(() ->
+          assertThat(admin.sh("weft route ls")).containsPattern("192.168.77.0/24 .*h2 .* 7 "));
 
       old.spawn("agent", "weft agent");
-      eventually(
-          () ->
-              assertThat(old.run("weft status").out())
-                  .contains("was removed", "weft up ADDRESS --token TOKEN"));
+      eventually(() ->
+          assertThat(old.run("weft status").out())
+              .contains("was removed", "weft up ADDRESS --token TOKEN"));
       assertRefused(old, UP + forWorkers, "was removed", "token was revoked");
       old.sh("weft leave");
     }

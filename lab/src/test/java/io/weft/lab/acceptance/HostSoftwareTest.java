@@ -80,12 +80,11 @@ final class HostSoftwareTest {
   @AfterEach
   void stopDaemons() {
     List.of(one, hosts.host(2))
-        .forEach(
-            host ->
-                host.sh(
-                    "for name in firewalld NetworkManager systemd-networkd; do "
-                        + SERVICE
-                        + "stop $name; done"));
+        .forEach(host ->
+            host.sh(
+                "for name in firewalld NetworkManager systemd-networkd; do "
+                    + SERVICE
+                    + "stop $name; done"));
   }
 
   @Test

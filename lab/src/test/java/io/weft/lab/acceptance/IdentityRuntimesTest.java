@@ -132,10 +132,9 @@ final class IdentityRuntimesTest {
         "docker run -d --stop-signal KILL --name named --network-alias a.example --network-alias _x"
             + flags("named")
             + " busybox");
-    eventually(
-        () ->
-            assertThat(host.run("weft -o json status").out())
-                .contains("certificates lack a.example (identity named)", "lack the aliases _x"));
+    eventually(() ->
+        assertThat(host.run("weft -o json status").out())
+            .contains("certificates lack a.example (identity named)", "lack the aliases _x"));
     host.sh("docker rm -f named");
     eventually(() -> assertThat(host.run("weft -o json status").out()).doesNotContain(" lack "));
   }

@@ -118,19 +118,18 @@ final class KamalGuideTest {
     awaitOutput(two, VISIT, version);
     one.sh(SQL + "'truncate visits'");
     Map<String, Host> byAddress = Map.of("192.0.2.1", one, "192.0.2.2", two);
-    byAddress.forEach(
-        (address, host) -> {
-          host.sh(REDIS + "del visits");
-          for (int visit = 0; visit < 5; visit++) {
-            assertThat(host.sh(VISIT)).isEqualTo(version);
-          }
-          assertThat(host.sh(REDIS + "lrange visits 0 -1").lines())
-              .isEqualTo(Collections.nCopies(5, address));
-          // A client that prefers the nearest address would hide a second one.
-          assertThat(host.sh("docker exec " + APP + " nslookup -type=a shop-redis.").lines())
-              .filteredOn(line -> line.startsWith("Address: "))
-              .containsExactly("Address: " + address(host, "shop-redis"));
-        });
+    byAddress.forEach((address, host) -> {
+      host.sh(REDIS + "del visits");
+      for (int visit = 0; visit < 5; visit++) {
+        assertThat(host.sh(VISIT)).isEqualTo(version);
+      }
+      assertThat(host.sh(REDIS + "lrange visits 0 -1").lines())
+          .isEqualTo(Collections.nCopies(5, address));
+      // A client that prefers the nearest address would hide a second one.
+      assertThat(host.sh("docker exec " + APP + " nslookup -type=a shop-redis.").lines())
+          .filteredOn(line -> line.startsWith("Address: "))
+          .containsExactly("Address: " + address(host, "shop-redis"));
+    });
     assertThat(one.sh(SQL + "'select host, count(*) from visits group by 1 order by 1'").lines())
         .containsExactly("192.0.2.1|5", "192.0.2.2|5");
   }

@@ -98,20 +98,20 @@ final class KubernetesCluster implements AutoCloseable {
    */
   static String pod(String namespace, String name, int node, int hostPort, String first) {
     return """
-        ---
-        apiVersion: v1
-        kind: Pod
-        metadata: {namespace: %s, name: %s, labels: {app: %<s}}
-        spec:
-          nodeName: h%d
-          terminationGracePeriodSeconds: 0
-          containers:
-            - name: main
-              image: busybox:test
-              ports: [{name: http, containerPort: 80, hostPort: %d}]
-              command: [sh, -c, '%s; exec httpd -f -h /etc']
-              readinessProbe: {httpGet: {port: http, path: /hostname}, periodSeconds: 2, timeoutSeconds: 5}
-        """
+    ---
+    apiVersion: v1
+    kind: Pod
+    metadata: {namespace: %s, name: %s, labels: {app: %<s}}
+    spec:
+      nodeName: h%d
+      terminationGracePeriodSeconds: 0
+      containers:
+        - name: main
+          image: busybox:test
+          ports: [{name: http, containerPort: 80, hostPort: %d}]
+          command: [sh, -c, '%s; exec httpd -f -h /etc']
+          readinessProbe: {httpGet: {port: http, path: /hostname}, periodSeconds: 2, timeoutSeconds: 5}
+    """
         .formatted(namespace, name, node, hostPort, first);
   }
 
@@ -167,18 +167,18 @@ final class KubernetesCluster implements AutoCloseable {
             + pod("default", "near", 2, 0, "true")
             + pod("default", "web", 2, 8080, "true")
             + """
-        ---
-        apiVersion: v1
-        kind: Service
-        metadata: {name: web}
-        spec:
-          type: NodePort
-          selector: {app: web}
-          ipFamilyPolicy: RequireDualStack
-          clusterIP: 10.96.0.80
-          clusterIPs: [10.96.0.80, "fd00:96::80"]
-          ports: [{port: 81, targetPort: http, nodePort: 30080}]
-        """);
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: web}
+            spec:
+              type: NodePort
+              selector: {app: web}
+              ipFamilyPolicy: RequireDualStack
+              clusterIP: 10.96.0.80
+              clusterIPs: [10.96.0.80, "fd00:96::80"]
+              ports: [{port: 81, targetPort: http, nodePort: 30080}]
+            """);
     awaitPods("default");
   }
 

@@ -65,10 +65,10 @@ class KubernetesTest {
         .host(3)
         .sh(
             """
-        kubeadm init phase control-plane controller-manager --kubernetes-version 1.34.0 \
-        --pod-network-cidr 10.244.0.0/17,fd00:244::/64
-        sed -i 's/^spec:/&\\n  schedulerName: none/' /etc/kubernetes/manifests/kube-controller-manager.yaml
-        """);
+            kubeadm init phase control-plane controller-manager --kubernetes-version 1.34.0 \
+            --pod-network-cidr 10.244.0.0/17,fd00:244::/64
+            sed -i 's/^spec:/&\\n  schedulerName: none/' /etc/kubernetes/manifests/kube-controller-manager.yaml
+            """);
     await(
         cluster.host(3),
         "kubectl create -f /etc/kubernetes/manifests/kube-controller-manager.yaml");

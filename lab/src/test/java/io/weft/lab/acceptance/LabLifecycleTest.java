@@ -205,16 +205,15 @@ final class LabLifecycleTest {
                       .count()
                   == HOSTS - 1);
       assertThat(lab.client(host).tunnels().tunnels())
-          .allSatisfy(
-              tunnel -> {
-                assertThat(tunnel.driver()).isIn("user", "kernel");
-                assertThat(tunnel.spiIn()).isGreaterThan(255);
-                assertThat(tunnel.spiOut()).isGreaterThan(255);
-                assertThat(tunnel.rekeyedAt()).isNotNull();
-                assertThat(tunnel.txPackets()).isPositive();
-                assertThat(tunnel.rxPackets()).isPositive();
-                assertThat(tunnel.mtu()).isBetween(1280, AcceptanceLab.MTU);
-              })
+          .allSatisfy(tunnel -> {
+            assertThat(tunnel.driver()).isIn("user", "kernel");
+            assertThat(tunnel.spiIn()).isGreaterThan(255);
+            assertThat(tunnel.spiOut()).isGreaterThan(255);
+            assertThat(tunnel.rekeyedAt()).isNotNull();
+            assertThat(tunnel.txPackets()).isPositive();
+            assertThat(tunnel.rxPackets()).isPositive();
+            assertThat(tunnel.mtu()).isBetween(1280, AcceptanceLab.MTU);
+          })
           .extracting(TunnelView::peer)
           .doesNotHaveDuplicates();
     }
@@ -252,18 +251,17 @@ final class LabLifecycleTest {
   /** The first line that a host's admin port answers. */
   private static String asked(int host, String path) {
     try (var namespace = lab.hostNamespace(host)) {
-      return namespace.call(
-          () -> {
-            try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), ADMIN_PORT)) {
-              socket
-                  .getOutputStream()
-                  .write(("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(UTF_8));
-              return new String(socket.getInputStream().readAllBytes(), UTF_8)
-                  .lines()
-                  .findFirst()
-                  .orElse("");
-            }
-          });
+      return namespace.call(() -> {
+        try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), ADMIN_PORT)) {
+          socket
+              .getOutputStream()
+              .write(("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(UTF_8));
+          return new String(socket.getInputStream().readAllBytes(), UTF_8)
+              .lines()
+              .findFirst()
+              .orElse("");
+        }
+      });
     }
   }
 

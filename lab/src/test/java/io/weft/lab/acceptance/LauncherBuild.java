@@ -10,7 +10,6 @@ import io.weft.vxlan.detached.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**

@@ -69,12 +69,11 @@ final class ManualPage {
   void saveFiles(Host host) {
     FILE.matcher(fill(text))
         .results()
-        .forEach(
-            file ->
-                host.sh(
-                    IN_DIRECTORY
-                        + "install -D -m 600 /dev/stdin %s <<'END'\n%sEND"
-                            .formatted(file.group(1), file.group(2))));
+        .forEach(file ->
+            host.sh(
+                IN_DIRECTORY
+                    + "install -D -m 600 /dev/stdin %s <<'END'\n%sEND"
+                        .formatted(file.group(1), file.group(2))));
   }
 
   /** Repeats each command until it prints what the page shows. */

@@ -85,16 +85,15 @@ final class ManyTenantsTest {
 
   private static String tenant(String name, List<String> specs) {
     return IntStream.range(0, specs.size())
-        .mapToObj(
-            i ->
-                """
-      ---
-      apiVersion: networking.k8s.io/v1
-      kind: NetworkPolicy
-      metadata: {namespace: pods, name: TENANT-%d}
-      spec: {OWN, %s}
-      """
-                    .formatted(i, specs.get(i)))
+        .mapToObj(i ->
+            """
+            ---
+            apiVersion: networking.k8s.io/v1
+            kind: NetworkPolicy
+            metadata: {namespace: pods, name: TENANT-%d}
+            spec: {OWN, %s}
+            """
+                .formatted(i, specs.get(i)))
         .collect(Collectors.joining())
         .replace("OWN", "podSelector: {matchLabels: {tenant: TENANT}}")
         .replace("TENANT", name);

@@ -218,11 +218,10 @@ class MonitoringTest {
     assertThat(files.get("agent/events.json")).contains("deploy");
     assertThat(files).containsKeys("agent/metrics.txt", "agent/ipam.json", "host/routes.txt");
     String key = Files.readAllLines(lab.data(1).resolve("identity/key.pem")).get(1);
-    files.forEach(
-        (name, text) ->
-            assertThat(text)
-                .as(name)
-                .doesNotContain(SECRET, JoinToken.parse(token).secret(), key, "PRIVATE KEY"));
+    files.forEach((name, text) ->
+        assertThat(text)
+            .as(name)
+            .doesNotContain(SECRET, JoinToken.parse(token).secret(), key, "PRIVATE KEY"));
   }
 
   @Test
@@ -236,7 +235,8 @@ class MonitoringTest {
     JsonNode rules = prometheus.api("rules");
     assertThat(rules.findValuesAsString("health")).containsOnly("ok");
     // A rule on a mistyped metric would be healthy and never fire.
-    Matcher name = Pattern.compile("weft_\\w+").matcher(rules.findValuesAsString("query").toString());
+    Matcher name =
+        Pattern.compile("weft_\\w+").matcher(rules.findValuesAsString("query").toString());
     while (name.find()) {
       awaitSeries(name.group());
     }

@@ -106,11 +106,10 @@ final class OrdinaryHostsTest {
         DatagramSocket querier = here.call(DatagramSocket::new)) {
       assertThat(Netns.sh(here, "ip -4 address show weft0")).contains("brd 10.50.255.255");
       if (group.isMulticastAddress()) {
-        there.call(
-            () -> {
-              responder.joinGroup(new InetSocketAddress(group, 0), null);
-              return true;
-            });
+        there.call(() -> {
+          responder.joinGroup(new InetSocketAddress(group, 0), null);
+          return true;
+        });
       }
       responder.setSoTimeout(20_000);
       querier.setSoTimeout(20_000);

@@ -258,10 +258,8 @@ final class PodmanTest {
               + SERVER);
       three.sh(podman5 + RUN + "--name open --network tagged --secret s,type=env" + SERVER);
       until("all respond", () -> reachable(one) == 6);
-      DockerChecks.eventually(
-          () ->
-              assertThat(three.sh(podman5 + " exec db8-c cat /etc/resolv.conf"))
-                  .contains("192.0.2.9"));
+      DockerChecks.eventually(() ->
+          assertThat(three.sh(podman5 + " exec db8-c cat /etc/resolv.conf")).contains("192.0.2.9"));
 
       assertThat(one.sh(apply.formatted("bd"))).contains("'app=bd' matches no endpoint");
       three.killAgent();
@@ -281,11 +279,10 @@ final class PodmanTest {
   private static long reachable(Host host) {
     String ping = "ip netns exec visitor busybox ping -c1 -W1 ";
     return host.client().endpoints().endpoints().stream()
-        .filter(
-            e ->
-                e.network().equals("tagged")
-                    && !e.name().equals("visitor")
-                    && !e.name().contains("gateway"))
+        .filter(e ->
+            e.network().equals("tagged")
+                && !e.name().equals("visitor")
+                && !e.name().contains("gateway"))
         .filter(e -> host.succeeds(ping + e.ip()))
         .count();
   }
@@ -325,13 +322,11 @@ final class PodmanTest {
             "echo '{name: sites, network: blue, select: {app: shop}, egress: [{domain: site.test}]}' | weft policy apply -");
     try {
       host.sh(podman + RUN + "--name own --network blue --dns 192.0.2.254" + SERVER);
-      DockerChecks.eventually(
-          () ->
-              assertThat(
-                      host.sh(
-                          "curl -s --unix-socket /run/weft/weft.sock http://localhost/v1/status"))
-                  .contains("own does not use Weft's resolver, so its domain rules allow nothing\"")
-                  .doesNotContain("egress-unfiltered"));
+      DockerChecks.eventually(() ->
+          assertThat(
+                  host.sh("curl -s --unix-socket /run/weft/weft.sock http://localhost/v1/status"))
+              .contains("own does not use Weft's resolver, so its domain rules allow nothing\"")
+              .doesNotContain("egress-unfiltered"));
       String fetch = podman + " exec five timeout %d wget -qO- http://%s/cgi-bin/index.cgi";
       assertThat(host.succeeds(fetch.formatted(1, "192.0.2.254"))).isFalse();
       assertThat(host.sh(fetch.formatted(30, "site.test"))).contains("192.0.2.3");

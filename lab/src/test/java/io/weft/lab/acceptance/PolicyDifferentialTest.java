@@ -186,14 +186,13 @@ class PolicyDifferentialTest {
     // The server ends with the container's processes.
     host.sh(DockerGatewayTest.in(name) + "-p " + SCRIPT + " serve --background");
     List<EndpointView> endpoints = new ArrayList<>();
-    DockerChecks.eventually(
-        () -> {
-          endpoints.clear();
-          hosts.host(1).client().endpoints().endpoints().stream()
-              .filter(e -> e.name().equals(name))
-              .forEach(endpoints::add);
-          assertThat(endpoints).hasSize(other.equals(second) ? 2 : 1);
-        });
+    DockerChecks.eventually(() -> {
+      endpoints.clear();
+      hosts.host(1).client().endpoints().endpoints().stream()
+          .filter(e -> e.name().equals(name))
+          .forEach(endpoints::add);
+      assertThat(endpoints).hasSize(other.equals(second) ? 2 : 1);
+    });
     return new Box(name, number, port, flags + " " + other, endpoints);
   }
 
@@ -340,20 +339,19 @@ class PolicyDifferentialTest {
                 Collectors.groupingBy(
                     line -> line.substring(0, line.indexOf(' ')), Collectors.joining("\n")));
     List<CompletableFuture<String>> answers = new ArrayList<>();
-    bySender.forEach(
-        (sender, lines) -> {
-          Optional<Box> box = boxes.stream().filter(b -> b.name().equals(sender)).findFirst();
-          Host host =
-              sender.equals("router")
-                  ? hosts.router()
-                  : hosts.host(
-                      box.map(Box::host).orElseGet(() -> Integer.parseInt(sender.substring(1))));
-          String command =
-              "%s%s send <<'END'\n%s\nEND"
-                  .formatted(box.isEmpty() ? "" : DockerGatewayTest.in(sender), SCRIPT, lines);
-          answers.add(
-              CompletableFuture.supplyAsync(() -> host.sh(command), Thread::startVirtualThread));
-        });
+    bySender.forEach((sender, lines) -> {
+      Optional<Box> box = boxes.stream().filter(b -> b.name().equals(sender)).findFirst();
+      Host host =
+          sender.equals("router")
+              ? hosts.router()
+              : hosts.host(
+                  box.map(Box::host).orElseGet(() -> Integer.parseInt(sender.substring(1))));
+      String command =
+          "%s%s send <<'END'\n%s\nEND"
+              .formatted(box.isEmpty() ? "" : DockerGatewayTest.in(sender), SCRIPT, lines);
+      answers.add(
+          CompletableFuture.supplyAsync(() -> host.sh(command), Thread::startVirtualThread));
+    });
     Set<String> answered =
         answers.stream().flatMap(lines -> lines.join().lines()).collect(Collectors.toSet());
     return probes.stream()
@@ -400,11 +398,10 @@ class PolicyDifferentialTest {
     }
     return !(ipv6 ? "ipv4" : "ipv6").equals(row.ip())
         && row.ports().stream()
-            .anyMatch(
-                text ->
-                    text.equals("all")
-                        || (!text.startsWith("other")
-                            && encloses(PortRange.parse(text), PortRange.parse(probe.port()))))
+            .anyMatch(text ->
+                text.equals("all")
+                    || (!text.startsWith("other")
+                        && encloses(PortRange.parse(text), PortRange.parse(probe.port()))))
         && includes(
             row.from(),
             probe.from(),
@@ -435,14 +432,12 @@ class PolicyDifferentialTest {
         ? peers.kind().equals("host")
         : peers.kind().equals("endpoints")
             && known.stream()
-                .filter(
-                    e ->
-                        List.of(e.name(), e.ip(), e.ip6()).contains(end)
-                            && (anyNetwork || e.network().equals(network)))
-                .anyMatch(
-                    e ->
-                        peers.names().isEmpty()
-                            ? !peers.except().contains(e.name())
-                            : peers.names().contains(e.name()));
+                .filter(e ->
+                    List.of(e.name(), e.ip(), e.ip6()).contains(end)
+                        && (anyNetwork || e.network().equals(network)))
+                .anyMatch(e ->
+                    peers.names().isEmpty()
+                        ? !peers.except().contains(e.name())
+                        : peers.names().contains(e.name()));
   }
 }

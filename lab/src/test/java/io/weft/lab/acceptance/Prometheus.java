@@ -35,11 +35,11 @@ final class Prometheus implements AutoCloseable {
     Files.writeString(
         directory.resolve("prometheus.yml"),
         """
-    global: {scrape_interval: 3s, evaluation_interval: 1s}
-    rule_files: ["%s"]
-    scrape_configs:
-      - {job_name: weft, static_configs: [{targets: %s}]}
-    """
+        global: {scrape_interval: 3s, evaluation_interval: 1s}
+        rule_files: ["%s"]
+        scrape_configs:
+          - {job_name: weft, static_configs: [{targets: %s}]}
+        """
             .formatted(SHIPPED.resolve("alerts.yml"), Json.line(targets)));
     process =
         namespace.call(
@@ -84,19 +84,18 @@ final class Prometheus implements AutoCloseable {
 
   /** The body of a response with any status, fetched from where Prometheus runs. */
   String get(String url) {
-    return namespace.call(
-        () -> {
-          HttpURLConnection http =
-              (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-          try (InputStream in =
-              http.getResponseCode() < 400 ? http.getInputStream() : http.getErrorStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-          } catch (ConnectException e) {
-            return e.toString();
-          } finally {
-            http.disconnect();
-          }
-        });
+    return namespace.call(() -> {
+      HttpURLConnection http =
+          (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+      try (InputStream in =
+          http.getResponseCode() < 400 ? http.getInputStream() : http.getErrorStream()) {
+        return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      } catch (ConnectException e) {
+        return e.toString();
+      } finally {
+        http.disconnect();
+      }
+    });
   }
 
   @Override

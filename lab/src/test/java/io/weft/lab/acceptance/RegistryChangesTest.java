@@ -50,17 +50,16 @@ final class RegistryChangesTest {
     }
     entry
         .changes()
-        .forEach(
-            change -> {
-              if (change.network() != null) {
-                networks.put(change.id(), change.network());
-              } else if (change.lease() != null) {
-                leases.put(change.id(), change.lease());
-              } else if (change.host() == null) {
-                SortedMap<String, ?> kind = change.kind().equals("network") ? networks : leases;
-                assertThat(kind.remove(change.id())).as(change.id()).isNotNull();
-              }
-            });
+        .forEach(change -> {
+          if (change.network() != null) {
+            networks.put(change.id(), change.network());
+          } else if (change.lease() != null) {
+            leases.put(change.id(), change.lease());
+          } else if (change.host() == null) {
+            SortedMap<String, ?> kind = change.kind().equals("network") ? networks : leases;
+            assertThat(kind.remove(change.id())).as(change.id()).isNotNull();
+          }
+        });
   }
 
   /** Follows one host until it has told of a network that is there or, with false, gone. */

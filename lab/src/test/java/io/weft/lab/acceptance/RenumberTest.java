@@ -113,9 +113,7 @@ final class RenumberTest {
         () ->
             lab.client(observer).members().members().stream()
                 .filter(member -> member.name().equals("host" + host))
-                .anyMatch(
-                    member ->
-                        member.state().equals("alive")
-                            && member.address().startsWith(address + ":")));
+                .anyMatch(member ->
+                    member.state().equals("alive") && member.address().startsWith(address + ":")));
   }
 }

@@ -199,11 +199,10 @@ final class RevokeTest {
               "host " + host + " sees it alive under another identity",
               () ->
                   lab.client(host).members().members().stream()
-                      .anyMatch(
-                          m ->
-                              m.name().equals("host" + out)
-                                  && m.state().equals("alive")
-                                  && !m.id().equals(id(out))));
+                      .anyMatch(m ->
+                          m.name().equals("host" + out)
+                              && m.state().equals("alive")
+                              && !m.id().equals(id(out))));
         }
         ENDPOINTS.add(lab.attach(out, "blue", "again"));
         lab.untilAllPing(ENDPOINTS);

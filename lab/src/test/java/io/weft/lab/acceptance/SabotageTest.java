@@ -244,12 +244,11 @@ final class SabotageTest {
         Echo inside = new Echo(db.netns())) {
       lab.lab().kill(2);
       FutureTask<Boolean> restart =
-          new FutureTask<>(
-              () -> {
-                lab.lab().start(2);
-                lab.untilAllPing(List.of(web, db));
-                return true;
-              });
+          new FutureTask<>(() -> {
+            lab.lab().start(2);
+            lab.untilAllPing(List.of(web, db));
+            return true;
+          });
       Thread.ofPlatform().start(restart);
       while (!restart.isDone()) {
         stranger.send(db.address(), Echo.PORT, knock);

@@ -104,13 +104,12 @@ final class ServiceFaultsTest {
       connectToEachBackend(idle);
       connectToEachBackend(busy);
       var traffic =
-          new FutureTask<>(
-              () -> {
-                while (!finished.get()) {
-                  assertSameBackends(busy);
-                }
-                return true;
-              });
+          new FutureTask<>(() -> {
+            while (!finished.get()) {
+              assertSameBackends(busy);
+            }
+            return true;
+          });
       Thread.ofPlatform().daemon().start(traffic);
       rig.create("public", "--publish 8000:80");
       untilOwnZone(0);

@@ -33,21 +33,21 @@ record StartReport(
    */
   static String script(List<String> names, List<String> networks) {
     return """
-        {
-          sed "s/^/hosts /" /etc/hosts &
-          ip route | sed "s/^/route /" &
-          ip -o -4 address | while read _ link _ ip _; do echo interface $ip dev $link; done &
-          rm -f /tmp/start
-          own=$(ip -o -4 address | sed -n "s,.*eth.* inet \\(.*\\)/.*,\\1,p")
-          id=$(sed -n "s,.*/containers/\\(.\\{12\\}\\).*/hostname .*,\\1,p" /proc/self/mountinfo)
-          for name in %s $(hostname) $id; do for network in %s; do
-            nslookup -type=a $name.$network | grep -owF "$own" | sed "s/^/name $name.$network /" &
-          done; done
-          for ip in $own; do nslookup $ip | grep -m1 "name =" | sed "s/.*=/reverse $ip/" & done
-          wait
-        } | cat >/tmp/report
-        mv /tmp/report /tmp/start
-        """
+    {
+      sed "s/^/hosts /" /etc/hosts &
+      ip route | sed "s/^/route /" &
+      ip -o -4 address | while read _ link _ ip _; do echo interface $ip dev $link; done &
+      rm -f /tmp/start
+      own=$(ip -o -4 address | sed -n "s,.*eth.* inet \\(.*\\)/.*,\\1,p")
+      id=$(sed -n "s,.*/containers/\\(.\\{12\\}\\).*/hostname .*,\\1,p" /proc/self/mountinfo)
+      for name in %s $(hostname) $id; do for network in %s; do
+        nslookup -type=a $name.$network | grep -owF "$own" | sed "s/^/name $name.$network /" &
+      done; done
+      for ip in $own; do nslookup $ip | grep -m1 "name =" | sed "s/.*=/reverse $ip/" & done
+      wait
+    } | cat >/tmp/report
+    mv /tmp/report /tmp/start
+    """
         .formatted(String.join(" ", names), String.join(" ", networks));
   }
 

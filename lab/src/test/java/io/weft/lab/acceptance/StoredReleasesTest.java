@@ -169,11 +169,10 @@ final class StoredReleasesTest {
   }
 
   private void awaitCurrentLevel(int host) {
-    eventually(
-        () ->
-            assertThat(request(host, "status", "").path("featureLevel").asInt())
-                .as("the feature level of h%d", host)
-                .isEqualTo(FeatureLevel.SUPPORTED));
+    eventually(() ->
+        assertThat(request(host, "status", "").path("featureLevel").asInt())
+            .as("the feature level of h%d", host)
+            .isEqualTo(FeatureLevel.SUPPORTED));
   }
 
   private void assertListings(List<Listing> listings, List<Integer> running) {
@@ -181,14 +180,13 @@ final class StoredReleasesTest {
     for (Listing listing : listings) {
       String body = listing.body().isNull() ? "" : listing.body().toString();
       for (int host : listing.hosts().stream().filter(running::contains).toList()) {
-        eventually(
-            () ->
-                assertThat(
-                        StoredRelease.differences(
-                            "h%d: %s".formatted(host, listing.route()),
-                            listing.response(),
-                            recordedPart(listing.route(), request(host, listing.route(), body))))
-                    .isEmpty());
+        eventually(() ->
+            assertThat(
+                    StoredRelease.differences(
+                        "h%d: %s".formatted(host, listing.route()),
+                        listing.response(),
+                        recordedPart(listing.route(), request(host, listing.route(), body))))
+                .isEmpty());
       }
     }
   }
@@ -241,20 +239,18 @@ final class StoredReleasesTest {
   private void assertAuditLogContinues(int number, String directory) {
     Host host = hosts.host(number);
     String stored = host.sh("cat %s/%s/audit.log".formatted(UNPACKED, directory));
-    eventually(
-        () -> {
-          String log = host.sh("weft audit verify >&2; cat /var/lib/weft/audit.log");
-          assertThat(log.startsWith(stored + "\n")).as("the stored entries come first").isTrue();
-        });
+    eventually(() -> {
+      String log = host.sh("weft audit verify >&2; cat /var/lib/weft/audit.log");
+      assertThat(log.startsWith(stored + "\n")).as("the stored entries come first").isTrue();
+    });
   }
 
   private void assertNothingWasDamaged(List<Integer> numbers) throws IOException {
     for (int host : numbers) {
       assertThat(hosts.host(host).path("/var/lib/weft/damaged")).doesNotExist();
       assertThat(hosts.host(host).log("agent").lines())
-          .noneMatch(
-              line ->
-                  line.matches(".*(ERROR|damaged|diverged|lease-conflict|given-up|not-restored).*"));
+          .noneMatch(line ->
+              line.matches(".*(ERROR|damaged|diverged|lease-conflict|given-up|not-restored).*"));
     }
   }
 

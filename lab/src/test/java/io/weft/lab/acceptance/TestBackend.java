@@ -97,14 +97,13 @@ public final class TestBackend implements AutoCloseable {
   }
 
   private static Thread start(Task task) {
-    return Thread.startVirtualThread(
-        () -> {
-          try {
-            task.run();
-          } catch (IOException _) {
-            // The socket was closed.
-          }
-        });
+    return Thread.startVirtualThread(() -> {
+      try {
+        task.run();
+      } catch (IOException _) {
+        // The socket was closed.
+      }
+    });
   }
 
   @Override

@@ -42,27 +42,26 @@ final class TraefikPair implements AutoCloseable {
   /** A label for every option, with a value other than its default. */
   static List<String> everyOption() {
     List<String> labels = new ArrayList<>(List.of("traefik.enable=true"));
-    TraefikOptions.ALL.forEach(
-        (key, option) -> {
-          String value =
-              switch (option.type()) {
-                case TEXT -> "81";
-                case LIST -> "a, b";
-                case NUMBER -> "7";
-                case DURATION -> "1m30s";
-                case FLAG -> String.valueOf(!"true".equals(option.defaultValue()));
-                case SECTION -> "true";
-              };
-          if (!key.endsWith("server.url")) { // it excludes the port
-            labels.add(
-                "traefik.%s=%s"
-                    .formatted(
-                        key.replace("stores.*", "stores.default")
-                            .replace("*", "All")
-                            .replace("[]", "[0]"),
-                        value));
-          }
-        });
+    TraefikOptions.ALL.forEach((key, option) -> {
+      String value =
+          switch (option.type()) {
+            case TEXT -> "81";
+            case LIST -> "a, b";
+            case NUMBER -> "7";
+            case DURATION -> "1m30s";
+            case FLAG -> String.valueOf(!"true".equals(option.defaultValue()));
+            case SECTION -> "true";
+          };
+      if (!key.endsWith("server.url")) { // it excludes the port
+        labels.add(
+            "traefik.%s=%s"
+                .formatted(
+                    key.replace("stores.*", "stores.default")
+                        .replace("*", "All")
+                        .replace("[]", "[0]"),
+                    value));
+      }
+    });
     return labels;
   }
 

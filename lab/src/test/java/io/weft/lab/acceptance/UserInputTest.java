@@ -73,14 +73,13 @@ final class UserInputTest {
     String payload = "@" + file("private");
     succeeds(weft("event literal " + payload));
     // The command returns when the event is accepted, and delivery follows.
-    DockerChecks.eventually(
-        () ->
-            assertThat(
-                    lab.client(1).events(0).events().stream()
-                        .map(EventView::user)
-                        .filter(Objects::nonNull))
-                .extracting("payload")
-                .contains(payload));
+    DockerChecks.eventually(() ->
+        assertThat(
+                lab.client(1).events(0).events().stream()
+                    .map(EventView::user)
+                    .filter(Objects::nonNull))
+            .extracting("payload")
+            .contains(payload));
   }
 
   @Test
@@ -101,10 +100,10 @@ final class UserInputTest {
     Path full =
         file(
             """
-   {\t"Network": "10.60.0.0/16", "subnetLen": 26, "SubnetMin": "10.60.4.0",
-   \t"EnableIPv6": true, "IPv6Network": "fd60::/56",
-   \t"Backend": {"Type": "vxlan", "VNI": 77, "Port": 4789}}
-   """);
+            {\t"Network": "10.60.0.0/16", "subnetLen": 26, "SubnetMin": "10.60.4.0",
+            \t"EnableIPv6": true, "IPv6Network": "fd60::/56",
+            \t"Backend": {"Type": "vxlan", "VNI": 77, "Port": 4789}}
+            """);
     Outcome created = succeeds(weft("network create full -o json --from-flannel " + full));
     assertThat(created.out())
         .contains("10.60.0.0/16", "fd60::/56", "\"vni\":77,", "\"hostBlock\":26");

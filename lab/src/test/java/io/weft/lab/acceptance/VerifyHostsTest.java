@@ -21,11 +21,10 @@ final class VerifyHostsTest {
     String capabilities =
         Files.readAllLines(Path.of("../node/src/main/packaging/systemd/weft.service")).stream()
             .filter(line -> line.startsWith("CapabilityBoundingSet="))
-            .map(
-                line ->
-                    line.substring(line.indexOf('='))
-                        .replaceAll(".CAP_", ",+")
-                        .toLowerCase(Locale.ROOT))
+            .map(line ->
+                line.substring(line.indexOf('='))
+                    .replaceAll(".CAP_", ",+")
+                    .toLowerCase(Locale.ROOT))
             .collect(Collectors.joining());
     try (DockerHosts hosts = DockerHosts.create("verify", 1)) {
       Host host = hosts.host(1);

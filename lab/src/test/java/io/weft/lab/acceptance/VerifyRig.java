@@ -81,10 +81,10 @@ record VerifyRig(AcceptanceLab lab) {
         lab.sh(
             host,
             """
-        ip -br link | cut -d' ' -f1; ip rule; ip -4 route show table all; nft list tables | grep weft
-        nft list ruleset | grep -E '198[.]1[89][.]|verify' || true
-        readlink %s/fd/* | grep ^net: | sort -u | awk '{print "namespace", NR}'
-        """
+            ip -br link | cut -d' ' -f1; ip rule; ip -4 route show table all; nft list tables | grep weft
+            nft list ruleset | grep -E '198[.]1[89][.]|verify' || true
+            readlink %s/fd/* | grep ^net: | sort -u | awk '{print "namespace", NR}'
+            """
                 .formatted(agent(host)));
     return Stream.<List<?>>of(
             kernel.lines().toList(),

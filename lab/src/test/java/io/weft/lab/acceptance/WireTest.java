@@ -94,11 +94,10 @@ final class WireTest {
         assertThat(captured).noneMatch(frame -> frame.contains(run));
       }
       assertThat(captured)
-          .allSatisfy(
-              frame ->
-                  assertThat(isNamedByTheContract(frame.bytes()))
-                      .as(() -> java.util.HexFormat.of().formatHex(frame.bytes()))
-                      .isTrue());
+          .allSatisfy(frame ->
+              assertThat(isNamedByTheContract(frame.bytes()))
+                  .as(() -> java.util.HexFormat.of().formatHex(frame.bytes()))
+                  .isTrue());
     }
   }
 

@@ -176,10 +176,9 @@ final class WorkloadUpgradeTest {
     long denied = denied();
     eventually(() -> assertThat(denied()).as("the stranger's pings").isGreaterThan(denied));
     assertThat(client.sh("docker logs stranger")).doesNotContain("bytes from");
-    eventually(
-        () ->
-            assertThat(client.client().tunnels().tunnels())
-                .anyMatch(tunnel -> tunnel.via().equals(List.of("h3"))));
+    eventually(() ->
+        assertThat(client.client().tunnels().tunnels())
+            .anyMatch(tunnel -> tunnel.via().equals(List.of("h3"))));
   }
 
   private long echoed() {
@@ -192,9 +191,8 @@ final class WorkloadUpgradeTest {
 
   private void awaitCurrentLevel() {
     for (Host host : all) {
-      eventually(
-          () ->
-              assertThat(host.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
+      eventually(() ->
+          assertThat(host.client().status().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
     }
     assertWorkloadRuns();
   }

@@ -147,9 +147,7 @@ final class CliConventionsTest {
             .results()
             .forEach(match -> cited.add(match.group(1)));
       }
-      assertThat(cited)
-          .isNotEmpty()
-          .allSatisfy(page -> assertThat(help(page)).startsWith("# "));
+      assertThat(cited).isNotEmpty().allSatisfy(page -> assertThat(help(page)).startsWith("# "));
       assertThat(weft(0, "help manual")).contains("(guides/docker.md)");
       assertThat(weft(0, "help docs/tutorial.md")).isEqualTo(weft(0, "help tutorial"));
       assertThat(weft(1, "help ../README")).contains("no page");
@@ -238,12 +236,12 @@ final class CliConventionsTest {
   void zshCompletesFromItsFunctionPath() throws Exception {
     String script =
         """
-    zmodload zsh/zpty
-    zpty shell zsh -f
-    zpty -w shell 'fpath=($PWD $fpath); autoload compinit; compinit -u -D; weft() { echo "<$*>" }'
-    zpty -w shell $'weft -o js\\tnetwork cr\\t--inte\\t; exit'
-    zpty -r shell
-    """;
+        zmodload zsh/zpty
+        zpty shell zsh -f
+        zpty -w shell 'fpath=($PWD $fpath); autoload compinit; compinit -u -D; weft() { echo "<$*>" }'
+        zpty -w shell $'weft -o js\\tnetwork cr\\t--inte\\t; exit'
+        zpty -r shell
+        """;
     assertThat(complete("zsh", script)).contains("<-o json network create --internal>");
   }
 

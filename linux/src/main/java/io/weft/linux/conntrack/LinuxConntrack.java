@@ -128,10 +128,9 @@ public final class LinuxConntrack implements Conntrack, AutoCloseable {
   @Override
   public void copyWithoutNat(Stream<ConntrackEntry> entries, int zone) {
     execute(
-        entries.map(
-            entry ->
-                put(request(entry, NEW, CREATE, zone), entry)
-                    .attribute(REPLY | NESTED, octets(entry, REPLY))));
+        entries.map(entry ->
+            put(request(entry, NEW, CREATE, zone), entry)
+                .attribute(REPLY | NESTED, octets(entry, REPLY))));
   }
 
   @Override

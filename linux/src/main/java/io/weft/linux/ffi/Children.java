@@ -57,13 +57,12 @@ public final class Children {
   public static Pipe pipe() {
     int[] ends = new int[2];
     int result =
-        Downcall.call(
-            (state, memory) -> {
-              MemorySegment fds = memory.allocate(JAVA_INT, 2);
-              int status = (int) PIPE.invokeExact(state, fds, Descriptors.O_CLOEXEC);
-              MemorySegment.copy(fds, JAVA_INT, 0, ends, 0, 2);
-              return status;
-            });
+        Downcall.call((state, memory) -> {
+          MemorySegment fds = memory.allocate(JAVA_INT, 2);
+          int status = (int) PIPE.invokeExact(state, fds, Descriptors.O_CLOEXEC);
+          MemorySegment.copy(fds, JAVA_INT, 0, ends, 0, 2);
+          return status;
+        });
     if (result < 0) {
       throw new LibcException("pipe2", -result);
     }
@@ -88,36 +87,35 @@ public final class Children {
     int last = highestDescriptor() + SPARE_DESCRIPTORS;
     int[] child = new int[1];
     int errno =
-        Downcall.call(
-            (state, memory) -> {
-              MemorySegment attributes = memory.allocate(OPAQUE_BYTES, Long.BYTES);
-              int _ = (int) ATTRIBUTES_INIT.invokeExact(state, attributes);
-              int _ = (int) SET_FLAGS.invokeExact(state, attributes, POSIX_SPAWN_SETSID);
-              MemorySegment actions = memory.allocate(OPAQUE_BYTES, Long.BYTES);
-              int _ = (int) ACTIONS_INIT.invokeExact(state, actions);
-              int _ = (int) ADD_DUP2.invokeExact(state, actions, input, 0);
-              for (int fd = 1; fd <= last; fd++) {
-                if (kept.contains(fd)) { // duplicating it onto itself clears FD_CLOEXEC
-                  int _ = (int) ADD_DUP2.invokeExact(state, actions, fd, fd);
-                } else {
-                  int _ = (int) ADD_CLOSE.invokeExact(state, actions, fd);
-                }
-              }
-              MemorySegment pid = memory.allocate(JAVA_INT);
-              int result =
-                  (int)
-                      SPAWN.invokeExact(
-                          state,
-                          pid,
-                          memory.allocateFrom(program),
-                          actions,
-                          attributes,
-                          Processes.strings(memory, arguments),
-                          Processes.variables(memory, System.getenv()));
-              int _ = (int) ACTIONS_DESTROY.invokeExact(state, actions);
-              child[0] = pid.get(JAVA_INT, 0);
-              return result;
-            });
+        Downcall.call((state, memory) -> {
+          MemorySegment attributes = memory.allocate(OPAQUE_BYTES, Long.BYTES);
+          int _ = (int) ATTRIBUTES_INIT.invokeExact(state, attributes);
+          int _ = (int) SET_FLAGS.invokeExact(state, attributes, POSIX_SPAWN_SETSID);
+          MemorySegment actions = memory.allocate(OPAQUE_BYTES, Long.BYTES);
+          int _ = (int) ACTIONS_INIT.invokeExact(state, actions);
+          int _ = (int) ADD_DUP2.invokeExact(state, actions, input, 0);
+          for (int fd = 1; fd <= last; fd++) {
+            if (kept.contains(fd)) { // duplicating it onto itself clears FD_CLOEXEC
+              int _ = (int) ADD_DUP2.invokeExact(state, actions, fd, fd);
+            } else {
+              int _ = (int) ADD_CLOSE.invokeExact(state, actions, fd);
+            }
+          }
+          MemorySegment pid = memory.allocate(JAVA_INT);
+          int result =
+              (int)
+                  SPAWN.invokeExact(
+                      state,
+                      pid,
+                      memory.allocateFrom(program),
+                      actions,
+                      attributes,
+                      Processes.strings(memory, arguments),
+                      Processes.variables(memory, System.getenv()));
+          int _ = (int) ACTIONS_DESTROY.invokeExact(state, actions);
+          child[0] = pid.get(JAVA_INT, 0);
+          return result;
+        });
     if (errno != 0) {
       throw new LibcException("start " + program, errno);
     }

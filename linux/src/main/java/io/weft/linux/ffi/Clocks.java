@@ -21,11 +21,10 @@ public final class Clocks {
 
   /** Whether a service such as chrony synchronizes the clock, per adjtimex(2). True if unknown. */
   public static boolean isSynchronised() {
-    return Downcall.call(
-            (state, memory) -> {
-              MemorySegment nothingToChange = memory.allocate(TIMEX_BYTES, 8);
-              return (int) ADJTIMEX.invokeExact(state, nothingToChange);
-            })
+    return Downcall.call((state, memory) -> {
+      MemorySegment nothingToChange = memory.allocate(TIMEX_BYTES, 8);
+      return (int) ADJTIMEX.invokeExact(state, nothingToChange);
+    })
         != TIME_ERROR;
   }
 }

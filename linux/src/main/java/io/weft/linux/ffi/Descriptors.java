@@ -48,9 +48,8 @@ public final class Descriptors {
   public static int open(String path, int flags) {
     return checked(
         "open " + path,
-        Downcall.call(
-            (state, memory) ->
-                (int) OPEN.invokeExact(state, memory.allocateFrom(path), flags, OWNER_ONLY)));
+        Downcall.call((state, memory) ->
+            (int) OPEN.invokeExact(state, memory.allocateFrom(path), flags, OWNER_ONLY)));
   }
 
   /** close(2). Errors are ignored, since the caller cannot recover from them. */

@@ -77,11 +77,10 @@ public final class Processes {
    * CAP_SYS_NICE or a sufficient RLIMIT_RTPRIO.
    */
   public static int tryRealTime() {
-    return Downcall.call(
-        (state, memory) -> {
-          MemorySegment lowest = memory.allocateFrom(JAVA_INT, 1);
-          return (int) SCHED_SETSCHEDULER.invokeExact(state, 0, ROUND_ROBIN, lowest);
-        });
+    return Downcall.call((state, memory) -> {
+      MemorySegment lowest = memory.allocateFrom(JAVA_INT, 1);
+      return (int) SCHED_SETSCHEDULER.invokeExact(state, 0, ROUND_ROBIN, lowest);
+    });
   }
 
   /** setsid(2); no effect on a process group leader. */
@@ -101,26 +100,23 @@ public final class Processes {
     int _ =
         checked(
             "mount " + target,
-            Downcall.call(
-                (state, memory) ->
-                    (int)
-                        MOUNT.invokeExact(
-                            state,
-                            memory.allocateFrom(source),
-                            memory.allocateFrom(target.toString()),
-                            memory.allocateFrom(type),
-                            flags,
-                            MemorySegment.NULL)));
+            Downcall.call((state, memory) ->
+                (int)
+                    MOUNT.invokeExact(
+                        state,
+                        memory.allocateFrom(source),
+                        memory.allocateFrom(target.toString()),
+                        memory.allocateFrom(type),
+                        flags,
+                        MemorySegment.NULL)));
   }
 
   public static void umount2(Path target, int flags) {
     int _ =
         checked(
             "umount " + target,
-            Downcall.call(
-                (state, memory) ->
-                    (int)
-                        UMOUNT2.invokeExact(state, memory.allocateFrom(target.toString()), flags)));
+            Downcall.call((state, memory) ->
+                (int) UMOUNT2.invokeExact(state, memory.allocateFrom(target.toString()), flags)));
   }
 
   /** Sets the process's umask and returns the previous one. */
@@ -138,24 +134,22 @@ public final class Processes {
     int _ =
         checked(
             "exec " + command.getFirst(),
-            Downcall.call(
-                (state, memory) -> {
-                  long _ =
-                      (long)
-                          CLOSE_RANGE.invokeExact(
-                              state, SYS_CLOSE_RANGE, FIRST_NON_STDIO_FD, -1, CLOSE_RANGE_CLOEXEC);
-                  // JVM threads block SIGQUIT, and the signal mask survives exec.
-                  MemorySegment none = memory.allocate(SIGSET_BYTES);
-                  int _ =
-                      (int)
-                          PTHREAD_SIGMASK.invokeExact(state, SIG_SETMASK, none, MemorySegment.NULL);
-                  return (int)
-                      EXECVPE.invokeExact(
-                          state,
-                          memory.allocateFrom(command.getFirst()),
-                          strings(memory, command),
-                          variables(memory, environment));
-                }));
+            Downcall.call((state, memory) -> {
+              long _ =
+                  (long)
+                      CLOSE_RANGE.invokeExact(
+                          state, SYS_CLOSE_RANGE, FIRST_NON_STDIO_FD, -1, CLOSE_RANGE_CLOEXEC);
+              // JVM threads block SIGQUIT, and the signal mask survives exec.
+              MemorySegment none = memory.allocate(SIGSET_BYTES);
+              int _ =
+                  (int) PTHREAD_SIGMASK.invokeExact(state, SIG_SETMASK, none, MemorySegment.NULL);
+              return (int)
+                  EXECVPE.invokeExact(
+                      state,
+                      memory.allocateFrom(command.getFirst()),
+                      strings(memory, command),
+                      variables(memory, environment));
+            }));
   }
 
   /** Builds an envp array. */

@@ -31,9 +31,8 @@ public final class SecurityLabels {
       MemorySegment path = arena.allocateFrom(file.toString());
       MemorySegment label = arena.allocate(MAX_BYTES + 1);
       int _ =
-          Downcall.call(
-              (state, _) ->
-                  (int) (long) LGETXATTR.invokeExact(state, path, NAME, label, MAX_BYTES));
+          Downcall.call((state, _) ->
+              (int) (long) LGETXATTR.invokeExact(state, path, NAME, label, MAX_BYTES));
       return label.getString(0);
     }
   }

@@ -141,9 +141,8 @@ public final class Sockets {
       int _ =
           checked(
               "getsockopt",
-              Downcall.call(
-                  (state, memory) ->
-                      (int) GETSOCKOPT.invokeExact(state, fd, level, option, value, length)));
+              Downcall.call((state, memory) ->
+                  (int) GETSOCKOPT.invokeExact(state, fd, level, option, value, length)));
     }
   }
 

@@ -26,11 +26,10 @@ public record PinnedNamespace(Path path) {
   /** Mounts a namespace on the path, unless one is there. */
   public void pin(NetworkNamespace namespace) {
     if (!exists()) {
-      inHolder(
-          () -> {
-            NetworkNamespace.unbind(path);
-            namespace.bindTo(path);
-          });
+      inHolder(() -> {
+        NetworkNamespace.unbind(path);
+        namespace.bindTo(path);
+      });
     }
   }
 

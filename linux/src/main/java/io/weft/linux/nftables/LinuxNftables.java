@@ -230,10 +230,9 @@ public final class LinuxNftables implements Nftables, AutoCloseable {
   @Override
   public Drift takeDrift(Table table) {
     if (watching && notifications == null) {
-      namespace.execute(
-          () ->
-              notifications =
-                  new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES));
+      namespace.execute(() ->
+          notifications =
+              new NetlinkSubscription(Netlink.PROTOCOL_NETFILTER, NetlinkWatch.NFTABLES));
     }
     drain(null, this::resync);
     return Objects.requireNonNullElse(drift.put(table, Drift.NONE), Drift.UNKNOWN);

@@ -99,11 +99,10 @@ public final class Ruleset extends RuleSink {
 
   /** Moves each base chain just behind the chains that have its priority. */
   void postponeHooks() {
-    chains.replaceAll(
-        (_, chain) ->
-            chain.hook() instanceof Hook(int number, int priority, String type)
-                ? new Chain(new Hook(number, priority + 1, type), chain.rules())
-                : chain);
+    chains.replaceAll((_, chain) ->
+        chain.hook() instanceof Hook(int number, int priority, String type)
+            ? new Chain(new Hook(number, priority + 1, type), chain.rules())
+            : chain);
   }
 
   /** Adds a finished part, whose rules need not be encoded again. */
@@ -163,22 +162,20 @@ public final class Ruleset extends RuleSink {
 
   /** Replaces the rules of these chains, which must exist, and leaves the rest of the table. */
   public void replaceChains(TableEditor editor) {
-    chains.forEach(
-        (name, chain) -> {
-          editor.flush(name);
-          chain.rules().forEach(rule -> editor.append(name, rule));
-        });
+    chains.forEach((name, chain) -> {
+      editor.flush(name);
+      chain.rules().forEach(rule -> editor.append(name, rule));
+    });
   }
 
   /** The listing that the kernel returns once this ruleset is installed. */
   public TableListing listing() {
     Map<String, TableListing.Chain> listed = new HashMap<>();
-    chains.forEach(
-        (name, chain) ->
-            listed.put(
-                name,
-                new TableListing.Chain(
-                    chain.hook(), chain.rules().stream().map(Rule::comment).toList())));
+    chains.forEach((name, chain) ->
+        listed.put(
+            name,
+            new TableListing.Chain(
+                chain.hook(), chain.rules().stream().map(Rule::comment).toList())));
     return new TableListing(true, listed, storedSets(), counters);
   }
 

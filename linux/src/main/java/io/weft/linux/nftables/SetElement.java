@@ -67,13 +67,12 @@ public record SetElement(String set, String key, String value, String chain) {
   static Stream<SetElement> read(NetlinkSocket socket, Table table, String set) {
     return socket.dump(table.message(GETSETELEM, Netlink.DUMP).attributeString(2, set)).stream()
         .flatMap(message -> message.attributes(TableState.FIXED_BYTES).nested(3).items().stream())
-        .map(
-            element ->
-                new SetElement(
-                    set,
-                    text(element.nested(1)),
-                    text(element.nested(2)),
-                    element.nested(2).nested(2).string(2, "")));
+        .map(element ->
+            new SetElement(
+                set,
+                text(element.nested(1)),
+                text(element.nested(2)),
+                element.nested(2).nested(2).string(2, "")));
   }
 
   private static String text(Attributes data) {

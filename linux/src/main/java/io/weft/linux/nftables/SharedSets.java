@@ -46,10 +46,8 @@ public final class SharedSets {
   /** An element of a plain set, as the kernel has it. */
   public static SetElement stored(SetElement element) {
     return parse(element.set())
-        .map(
-            name ->
-                SetElement.of(
-                    name.stored(), element.bytes(), HexFormat.of().parseHex(name.digest())))
+        .map(name ->
+            SetElement.of(name.stored(), element.bytes(), HexFormat.of().parseHex(name.digest())))
         .orElse(element);
   }
 

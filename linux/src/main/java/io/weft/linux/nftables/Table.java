@@ -49,16 +49,13 @@ public record Table(int family, String name) {
   public static List<Table> all() {
     try (NetlinkSocket socket = NetlinkSocket.open(Netlink.PROTOCOL_NETFILTER)) {
       return socket.dump(new MessageWriter(SUBSYSTEM << 8 | GETTABLE, Netlink.DUMP).u32(0)).stream()
-          .filter(
-              table ->
-                  (Integer.reverseBytes(table.attributes(TableState.FIXED_BYTES).u32(FLAGS, 0))
-                          & DORMANT)
-                      == 0)
-          .map(
-              table ->
-                  new Table(
-                      table.payload().get(0),
-                      table.attributes(TableState.FIXED_BYTES).string(1, "")))
+          .filter(table ->
+              (Integer.reverseBytes(table.attributes(TableState.FIXED_BYTES).u32(FLAGS, 0))
+                      & DORMANT)
+                  == 0)
+          .map(table ->
+              new Table(
+                  table.payload().get(0), table.attributes(TableState.FIXED_BYTES).string(1, "")))
           .toList();
     } catch (NetlinkException e) {
       if (e.errno() == Errno.EINVAL || e.errno() == Errno.EOPNOTSUPP) {

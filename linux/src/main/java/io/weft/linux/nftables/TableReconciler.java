@@ -178,15 +178,14 @@ public final class TableReconciler {
       byName.put(set.name(), set);
       contents.of(set.name()).forEach(element -> elements.add(SharedSets.stored(set, element)));
     }
-    pending.forEach(
-        (element, added) -> {
-          NamedSet set = byName.get(element.set());
-          if (set != null && added) {
-            elements.remove(SharedSets.stored(set, element));
-          } else if (set != null) {
-            elements.add(SharedSets.stored(set, element));
-          }
-        });
+    pending.forEach((element, added) -> {
+      NamedSet set = byName.get(element.set());
+      if (set != null && added) {
+        elements.remove(SharedSets.stored(set, element));
+      } else if (set != null) {
+        elements.add(SharedSets.stored(set, element));
+      }
+    });
     return elements;
   }
 
@@ -242,15 +241,14 @@ public final class TableReconciler {
     }
     found
         .chains()
-        .forEach(
-            (name, chain) -> {
-              Ruleset.Chain wanted = desired.chains.get(name);
-              if (wanted != null && wanted.hook() != null && wanted.hook().equals(chain.hook())) {
-                kept.chains.put(name, new Ruleset.Chain(chain.hook()));
-              } else if (wanted == null || !Objects.equals(wanted.hook(), chain.hook())) {
-                steps.add(change -> change.deleteChain(name));
-              }
-            });
+        .forEach((name, chain) -> {
+          Ruleset.Chain wanted = desired.chains.get(name);
+          if (wanted != null && wanted.hook() != null && wanted.hook().equals(chain.hook())) {
+            kept.chains.put(name, new Ruleset.Chain(chain.hook()));
+          } else if (wanted == null || !Objects.equals(wanted.hook(), chain.hook())) {
+            steps.add(change -> change.deleteChain(name));
+          }
+        });
     update(kept, desired, contents, Map.of(), steps);
   }
 
@@ -298,12 +296,11 @@ public final class TableReconciler {
       Ruleset before, Ruleset desired, SetContents contents, List<Consumer<TableEditor>> steps) {
     missing(desired.counters, before.counters)
         .forEach(name -> steps.add(change -> change.counter(name)));
-    desired.chains.forEach(
-        (name, chain) -> {
-          if (!before.chains.containsKey(name)) {
-            steps.add(change -> change.addChain(name, chain.hook()));
-          }
-        });
+    desired.chains.forEach((name, chain) -> {
+      if (!before.chains.containsKey(name)) {
+        steps.add(change -> change.addChain(name, chain.hook()));
+      }
+    });
     // After the chains, which a verdict map refers to.
     List<NamedSet> added = missingSets(desired, before);
     Set<String> declared = added.isEmpty() ? new HashSet<>() : before.storedSets();
@@ -324,15 +321,14 @@ public final class TableReconciler {
       List<Consumer<TableEditor>> steps) {
     List<SetElement> added = new ArrayList<>();
     List<SetElement> removed = new ArrayList<>();
-    changes.forEach(
-        (element, present) -> {
-          NamedSet set = before.sets.get(element.set());
-          // A verdict map that goes is emptied first, since its elements keep their chains in use.
-          if (set != null
-              && (desired.sets.containsKey(set.name()) || (set.isVerdictMap() && !present))) {
-            (present ? added : removed).add(SharedSets.stored(set, element));
-          }
-        });
+    changes.forEach((element, present) -> {
+      NamedSet set = before.sets.get(element.set());
+      // A verdict map that goes is emptied first, since its elements keep their chains in use.
+      if (set != null
+          && (desired.sets.containsKey(set.name()) || (set.isVerdictMap() && !present))) {
+        (present ? added : removed).add(SharedSets.stored(set, element));
+      }
+    });
     inMessages(removed)
         .forEach(keys -> steps.add(change -> change.deleteElements(keys.getFirst().set(), keys)));
     inMessages(added)
@@ -343,19 +339,17 @@ public final class TableReconciler {
   private static void replaceRules(
       Ruleset before, Ruleset desired, List<Consumer<TableEditor>> steps) {
     List<Consumer<TableEditor>> reachable = new ArrayList<>();
-    desired.chains.forEach(
-        (name, chain) -> {
-          Ruleset.Chain old = before.chains.get(name);
-          if (old == null && chain.hook() == null) {
-            chain.rules().forEach(rule -> steps.add(change -> change.append(name, rule)));
-          } else if (old == null || !old.equals(chain)) {
-            reachable.add(
-                change -> {
-                  change.flush(name);
-                  chain.rules().forEach(rule -> change.append(name, rule));
-                });
-          }
+    desired.chains.forEach((name, chain) -> {
+      Ruleset.Chain old = before.chains.get(name);
+      if (old == null && chain.hook() == null) {
+        chain.rules().forEach(rule -> steps.add(change -> change.append(name, rule)));
+      } else if (old == null || !old.equals(chain)) {
+        reachable.add(change -> {
+          change.flush(name);
+          chain.rules().forEach(rule -> change.append(name, rule));
         });
+      }
+    });
     steps.addAll(reachable);
   }
 

@@ -60,17 +60,15 @@ class NetworkNamespaceTest {
         NetworkNamespace made = createOrSkip()) {
       scheduler.setParallelism(scheduler.getPoolSize() + 32);
       var caller =
-          new FutureTask<>(
-              () -> {
-                made.call(
-                    () -> {
-                      entered.countDown();
-                      busy.await();
+          new FutureTask<>(() -> {
+            made.call(() -> {
+              entered.countDown();
+              busy.await();
 
-                      return true;
-                    });
-                return NetworkNamespace.current();
-              });
+              return true;
+            });
+            return NetworkNamespace.current();
+          });
       Thread thread = Thread.startVirtualThread(caller);
       entered.await();
       do {
@@ -91,13 +89,12 @@ class NetworkNamespaceTest {
       throws InterruptedException {
     while (scheduler.getMountedVirtualThreadCount() < scheduler.getPoolSize()) {
       var mounted = new CountDownLatch(1);
-      Thread.startVirtualThread(
-          () -> {
-            mounted.countDown();
-            while (!finished.get()) {
-              Thread.onSpinWait();
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        mounted.countDown();
+        while (!finished.get()) {
+          Thread.onSpinWait();
+        }
+      });
       mounted.await();
     }
   }
@@ -118,12 +115,11 @@ class NetworkNamespaceTest {
       String expected =
           made.call(() -> Files.readSymbolicLink(Path.of("/proc/thread-self/ns/net")).toString());
       String seen =
-          made.call(
-              () -> {
-                Process child = Programs.command("readlink", "/proc/self/ns/net").start();
-                return new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .strip();
-              });
+          made.call(() -> {
+            Process child = Programs.command("readlink", "/proc/self/ns/net").start();
+            return new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                .strip();
+          });
       assertThat(seen).isEqualTo(expected);
     }
   }
@@ -191,12 +187,10 @@ class NetworkNamespaceTest {
   @Test
   void taskExceptionPropagatesToTheCaller() {
     try (NetworkNamespace made = createOrSkip()) {
-      assertThatThrownBy(
-              () ->
-                  made.run(
-                      () -> {
-                        throw new IllegalStateException("as it is");
-                      }))
+      assertThatThrownBy(() ->
+              made.run(() -> {
+                throw new IllegalStateException("as it is");
+              }))
           .isExactlyInstanceOf(IllegalStateException.class)
           .hasMessage("as it is");
     }

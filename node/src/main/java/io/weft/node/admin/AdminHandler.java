@@ -136,12 +136,11 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
     if (!name.equals("state")) {
       return DashboardAsset.load(name)
-          .map(
-              asset ->
-                  response(
-                      HttpResponseStatus.OK,
-                      asset.type(),
-                      asset.text().getBytes(StandardCharsets.UTF_8)))
+          .map(asset ->
+              response(
+                  HttpResponseStatus.OK,
+                  asset.type(),
+                  asset.text().getBytes(StandardCharsets.UTF_8)))
           .orElseGet(AdminHandler::notFound);
     }
     String search;
@@ -180,10 +179,8 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         .get()
         .discover(query, token)
         .map(AdminHandler::json)
-        .orElseGet(
-            () ->
-                unauthorized(
-                    "send the bearer token that 'weft discovery enable' prints on this host"));
+        .orElseGet(() ->
+            unauthorized("send the bearer token that 'weft discovery enable' prints on this host"));
   }
 
   private static FullHttpResponse unauthorized(String remedy) {

@@ -83,16 +83,15 @@ public final class AdminServer implements AutoCloseable {
   }
 
   public void problems(Consumer<Problem> report) {
-    failures.forEach(
-        (address, cause) ->
-            report.accept(
-                Problem.warn(
-                    UNAVAILABLE,
-                    "cannot open the admin port %d on %s (%s)"
-                        .formatted(port, IpText.of(address), cause),
-                    config.bind().isEmpty()
-                        ? "free the port or change admin.port"
-                        : "add the address or free the port, or change admin.bind or admin.port")));
+    failures.forEach((address, cause) ->
+        report.accept(
+            Problem.warn(
+                UNAVAILABLE,
+                "cannot open the admin port %d on %s (%s)"
+                    .formatted(port, IpText.of(address), cause),
+                config.bind().isEmpty()
+                    ? "free the port or change admin.port"
+                    : "add the address or free the port, or change admin.bind or admin.port")));
   }
 
   public void serve(AdminContent started) {

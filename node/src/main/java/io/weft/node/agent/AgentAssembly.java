@@ -188,11 +188,10 @@ final class AgentAssembly {
             this::dataPlaneFailed);
     DomainAccess domains = new DomainAccess(enforcer, worker::wake);
     host.onLinkChange(worker::wake);
-    worker.onWake(
-        () -> {
-          host.limitNewLinks();
-          domains.flush();
-        });
+    worker.onWake(() -> {
+      host.limitNewLinks();
+      domains.flush();
+    });
     AgentEffects effects =
         new AgentEffects(
             transport,
@@ -282,14 +281,13 @@ final class AgentAssembly {
     monitor.add(_ -> new PortConflicts(calls).problems());
     StandbyKeeper standby = new StandbyKeeper(settings.socket(), dns);
     health.add(standby::problems);
-    process.onClearKernel(
-        () -> {
-          standby.withdraw();
-          workloads.withdraw();
-          runtimes.forEach(RuntimeAdapter::withdraw);
-          monitor.close();
-          clear(worker, wiring, host, plane, underlay.advertised(), files);
-        });
+    process.onClearKernel(() -> {
+      standby.withdraw();
+      workloads.withdraw();
+      runtimes.forEach(RuntimeAdapter::withdraw);
+      monitor.close();
+      clear(worker, wiring, host, plane, underlay.advertised(), files);
+    });
     LinkCarrier carrier = new LinkCarrier(transport, plane, inbox);
     worker.listen(carrier::send);
     WorkMetrics.queues(metrics, loop::queueDepth, worker::queueDepth);

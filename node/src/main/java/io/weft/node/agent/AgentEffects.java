@@ -164,17 +164,15 @@ final class AgentEffects implements HostEffects {
     long start = System.nanoTime();
     engine
         .submit(command)
-        .thenApply(
-            result -> {
-              raft.committed(System.nanoTime() - start);
-              return result;
-            })
-        .whenComplete(
-            (result, error) ->
-                inputs.accept(
-                    error == null
-                        ? new HostInput.Submitted(requestId, result)
-                        : new HostInput.SubmitFailed(requestId, EpochEngine.cause(error))));
+        .thenApply(result -> {
+          raft.committed(System.nanoTime() - start);
+          return result;
+        })
+        .whenComplete((result, error) ->
+            inputs.accept(
+                error == null
+                    ? new HostInput.Submitted(requestId, result)
+                    : new HostInput.SubmitFailed(requestId, EpochEngine.cause(error))));
   }
 
   @Override

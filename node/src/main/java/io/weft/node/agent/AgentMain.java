@@ -42,13 +42,12 @@ public final class AgentMain implements AgentLauncher {
       throws InterruptedException, IOException {
 
     EffectiveConfig effective =
-        Preload.cryptography(
-            () -> {
-              // Of what the engine and others write, too, nothing is for anybody else.
-              int _ = Processes.umask(OWNER_ONLY);
-              NativeHeap.keepLittle();
-              return Settings.effective(config, overrides);
-            });
+        Preload.cryptography(() -> {
+          // Of what the engine and others write, too, nothing is for anybody else.
+          int _ = Processes.umask(OWNER_ONLY);
+          NativeHeap.keepLittle();
+          return Settings.effective(config, overrides);
+        });
     WeftConfig settings = effective.config();
     LogLevels.set(settings.log().level());
     OnlineRecovery recovery = new OnlineRecovery();

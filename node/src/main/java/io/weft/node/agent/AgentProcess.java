@@ -116,12 +116,11 @@ final class AgentProcess implements AutoCloseable {
     }
     opened(
         NamespaceClaim.take(AgentLauncher.NAMESPACE_CLAIM)
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.REFUSED,
-                        "another agent is running in this network namespace: stop it first, or start this agent"
-                            + " in a separate namespace")));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.REFUSED,
+                    "another agent is running in this network namespace: stop it first, or start this agent"
+                        + " in a separate namespace")));
     return identity;
   }
 

@@ -98,10 +98,8 @@ public final class AutomaticBackups implements AutoCloseable {
       last = newest == null ? null : Position.of(newest);
     }
     Position previous = last;
-    return calls.replica(
-        core ->
-            core.registry().created()
-                && (previous == null || Position.of(core).isDueAfter(previous)));
+    return calls.replica(core ->
+        core.registry().created() && (previous == null || Position.of(core).isDueAfter(previous)));
   }
 
   private void backUp() throws IOException {

@@ -23,13 +23,12 @@ public record Admission(
             : "",
         reply.getReplaced(),
         reply.getRouteList().stream()
-            .map(
-                route ->
-                    new AdvertiseRequest(
-                        route.getNetwork(),
-                        List.of(route.getSubnet()),
-                        route.getMetric(),
-                        route.getMasquerade()))
+            .map(route ->
+                new AdvertiseRequest(
+                    route.getNetwork(),
+                    List.of(route.getSubnet()),
+                    route.getMetric(),
+                    route.getMasquerade()))
             .toList());
   }
 
@@ -37,14 +36,11 @@ public record Admission(
   public Optional<String> note() {
     return Optional.of(namesake)
         .filter(id -> !id.isEmpty())
-        .map(
-            id ->
-                replaced
-                    ? "this host has replaced host "
-                        + id
-                        + ", and has its role, identities and routes"
-                    : ("warning: host %1$s has this name too. If this host is its successor, run 'weft up ADDRESS --token TOKEN --replace' with a token for admins;"
-                            + " otherwise run 'weft leave', and join with --set name=NAME")
-                        .formatted(id));
+        .map(id ->
+            replaced
+                ? "this host has replaced host " + id + ", and has its role, identities and routes"
+                : ("warning: host %1$s has this name too. If this host is its successor, run 'weft up ADDRESS --token TOKEN --replace' with a token for admins;"
+                        + " otherwise run 'weft leave', and join with --set name=NAME")
+                    .formatted(id));
   }
 }

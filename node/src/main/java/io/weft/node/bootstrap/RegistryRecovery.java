@@ -457,11 +457,10 @@ public final class RegistryRecovery {
             (epoch, secret) -> held.put(epoch, Blob.of(GossipKeys.fingerprint(epoch, secret))));
     boolean hasAll =
         known.accepted().keySet().stream()
-            .allMatch(
-                epoch -> {
-                  Blob own = held.get(epoch);
-                  return own != null && known.accepts(epoch, own.toByteArray());
-                });
+            .allMatch(epoch -> {
+              Blob own = held.get(epoch);
+              return own != null && known.accepts(epoch, own.toByteArray());
+            });
     if (hasAll) {
       return known;
     }

@@ -93,15 +93,12 @@ public final class Standing {
   public Optional<Admission> admission() {
     MembershipView view = HostBootstrap.view(identity, settings);
     return Optional.ofNullable(seen)
-        .map(
-            answer ->
-                !replace || answer.getNamesake().isEmpty()
-                    ? answer
-                    : HostBootstrap.requestJoin(
-                            HostBootstrap.addresses(seeds, settings),
-                            tls(),
-                            request().setRenewal(true))
-                        .reply())
+        .map(answer ->
+            !replace || answer.getNamesake().isEmpty()
+                ? answer
+                : HostBootstrap.requestJoin(
+                        HostBootstrap.addresses(seeds, settings), tls(), request().setRenewal(true))
+                    .reply())
         .map(reply -> Admission.of(view, reply));
   }
 }

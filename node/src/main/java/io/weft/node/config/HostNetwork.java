@@ -47,10 +47,9 @@ public final class HostNetwork {
     try (Kernel kernel = LinuxKernel.open()) {
       List<Integer> exposed =
           kernel.links().stream()
-              .filter(
-                  link ->
-                      DeviceNames.vniOfExposed(link.name()).isPresent()
-                          || DeviceNames.vniOfBridge(link.name()).isPresent())
+              .filter(link ->
+                  DeviceNames.vniOfExposed(link.name()).isPresent()
+                      || DeviceNames.vniOfBridge(link.name()).isPresent())
               .map(LinkState::index)
               .toList();
       return RouteTables.read().stream()

@@ -39,10 +39,8 @@ public final class SavedSettings {
   /** A hold at a level that this build cannot run becomes one at the lowest level that it can. */
   private static String withOldestHold(String yaml) {
     return HOLD.matcher(yaml)
-        .replaceAll(
-            hold ->
-                "maxFeatureLevel: "
-                    + FeatureLevel.requiredOfHosts(Integer.parseInt(hold.group(1))));
+        .replaceAll(hold ->
+            "maxFeatureLevel: " + FeatureLevel.requiredOfHosts(Integer.parseInt(hold.group(1))));
   }
 
   /** Writes the file even if there are no values, so that it replaces a leftover one. */
@@ -78,12 +76,11 @@ public final class SavedSettings {
 
   private static void write(HostFiles files, SortedMap<String, String> flags, StringBuilder yaml)
       throws IOException {
-    flags.forEach(
-        (key, value) -> {
-          if (!key.equals("dataDir")) {
-            yaml.append(key).append(": ").append(quoted(value)).append('\n');
-          }
-        });
+    flags.forEach((key, value) -> {
+      if (!key.equals("dataDir")) {
+        yaml.append(key).append(": ").append(quoted(value)).append('\n');
+      }
+    });
     SecretFiles.write(
         files.directory().resolve(HostFiles.SAVED_SETTINGS),
         yaml.toString().getBytes(StandardCharsets.UTF_8));

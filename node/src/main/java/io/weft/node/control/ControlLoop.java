@@ -123,11 +123,10 @@ public final class ControlLoop implements AutoCloseable {
   /** Runs a task on the control thread, between two steps. */
   @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for it
   public void run(Runnable work) {
-    read(
-        core -> {
-          work.run();
-          return true;
-        });
+    read(core -> {
+      work.run();
+      return true;
+    });
   }
 
   private void enqueue(Work work) {

@@ -203,17 +203,15 @@ public final class CoreClient {
   /** The network of this name; throws {@link ApiException} if the cluster has none. */
   public Network network(String name) {
     return registry(registry -> registry.network(name))
-        .or(
-            () -> {
-              var _ = confirm();
-              return registry(registry -> registry.network(name));
-            })
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    Network.notFound(
-                        name, registry(RegistryView::networks).stream().map(Network::name))));
+        .or(() -> {
+          var _ = confirm();
+          return registry(registry -> registry.network(name));
+        })
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                Network.notFound(
+                    name, registry(RegistryView::networks).stream().map(Network::name))));
   }
 
   /** As {@link #ask}, but waits, and throws a refusal as an {@link ApiException}. */

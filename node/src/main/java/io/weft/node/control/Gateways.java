@@ -42,10 +42,9 @@ public final class Gateways {
       checkHost(network);
     }
     return calls
-        .<LocalEndpoint>await(
-            reply ->
-                new HostInput.EndpointStep(
-                    new EndpointRequest.SetGateway(EndpointIds.next(), network, change, reply)))
+        .<LocalEndpoint>await(reply ->
+            new HostInput.EndpointStep(
+                new EndpointRequest.SetGateway(EndpointIds.next(), network, change, reply)))
         .record();
   }
 

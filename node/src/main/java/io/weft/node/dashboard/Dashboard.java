@@ -158,14 +158,13 @@ public record Dashboard(
     return events.from(0).reversed().stream()
         .filter(e -> !e.type().equals(ROUTINE_EVENT))
         .limit(MAX_EVENTS)
-        .map(
-            e ->
-                new EventRow(
-                    e.time(),
-                    e.type(),
-                    e.subject(),
-                    e.user() == null ? Redaction.text(e.cause()) : "",
-                    FailureEvents.includes(e.type())))
+        .map(e ->
+            new EventRow(
+                e.time(),
+                e.type(),
+                e.subject(),
+                e.user() == null ? Redaction.text(e.cause()) : "",
+                FailureEvents.includes(e.type())))
         .toList();
   }
 }

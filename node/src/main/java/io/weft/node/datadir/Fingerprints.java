@@ -48,10 +48,9 @@ final class Fingerprints {
     }
     try (Stream<Path> interfaces = Files.list(INTERFACES)) {
       return interfaces
-          .filter(
-              nic ->
-                  Files.exists(nic.resolve("device"))
-                      && read(nic.resolve("addr_assign_type")).equals("0"))
+          .filter(nic ->
+              Files.exists(nic.resolve("device"))
+                  && read(nic.resolve("addr_assign_type")).equals("0"))
           .map(nic -> read(nic.resolve("address")))
           .sorted()
           .collect(Collectors.joining(" "));

@@ -231,14 +231,13 @@ final class LocalStateFile {
         node.path("publishes").asBoolean(),
         node.path("routes")
             .valueStream()
-            .map(
-                route ->
-                    new GatewayRole.Advertisement(
-                        IpPrefix.parseSubnet(route.path("subnet").asString()),
-                        route.path("metric").asInt(),
-                        route.path("masquerade").asBoolean(),
-                        route.path("sinceMillis").asLong(),
-                        route.path("direct").asBoolean()))
+            .map(route ->
+                new GatewayRole.Advertisement(
+                    IpPrefix.parseSubnet(route.path("subnet").asString()),
+                    route.path("metric").asInt(),
+                    route.path("masquerade").asBoolean(),
+                    route.path("sinceMillis").asLong(),
+                    route.path("direct").asBoolean()))
             .toList(),
         node.path("exportTable").asInt(),
         node.path("docker").asBoolean());

@@ -175,22 +175,19 @@ public final class DataPlaneWorker implements AutoCloseable {
 
   /** Turns the packet path's probes and demand into inputs, and passes on its packets for links. */
   public void listen(Consumer<SidebandMessage.Frames> links) {
-    plane.listen(
-        message -> {
-          switch (message) {
-            case SidebandMessage.Frames frames -> links.accept(frames);
-            case SidebandMessage.Sources(var byPeer) -> {
-              Map<InetAddress, PeerAddress> sources = new HashMap<>();
-              byPeer.forEach((peer, source) -> sources.put(peer, PeerAddress.of(source)));
-              inputs.accept(new UnderlayInput.FrameSources(sources));
-            }
-            case SidebandMessage.Demand demand ->
-                inputs.accept(new TrafficInput.Demand(demand.peer()));
-            case SidebandMessage.Probe probe ->
-                inputs.accept(
-                    new HostInput.PathProbe(PeerAddress.of(probe.remote()), probe.payload()));
-          }
-        });
+    plane.listen(message -> {
+      switch (message) {
+        case SidebandMessage.Frames frames -> links.accept(frames);
+        case SidebandMessage.Sources(var byPeer) -> {
+          Map<InetAddress, PeerAddress> sources = new HashMap<>();
+          byPeer.forEach((peer, source) -> sources.put(peer, PeerAddress.of(source)));
+          inputs.accept(new UnderlayInput.FrameSources(sources));
+        }
+        case SidebandMessage.Demand demand -> inputs.accept(new TrafficInput.Demand(demand.peer()));
+        case SidebandMessage.Probe probe ->
+            inputs.accept(new HostInput.PathProbe(PeerAddress.of(probe.remote()), probe.payload()));
+      }
+    });
   }
 
   /** Sends a datagram from the ESP port, on the caller's thread. */
@@ -252,24 +249,22 @@ public final class DataPlaneWorker implements AutoCloseable {
 
   private void cleanUp(String endpointId, Runnable task) {
     inCleanup.add(endpointId);
-    cleanups.add(
-        () -> {
-          task.run();
-          inCleanup.remove(endpointId);
-        });
+    cleanups.add(() -> {
+      task.run();
+      inCleanup.remove(endpointId);
+    });
     wakeups.release();
   }
 
   public void forgetNeighbour(InetAddress ip, List<String> namespaces) {
     for (String netns : namespaces) {
-      cleanups.add(
-          () -> {
-            try {
-              EndpointInterface.forgetNeighbour(Path.of(netns), ip);
-            } catch (LibcException | KernelException e) {
-              LOG.debug("event=neighbour-not-removed netns={} cause=\"{}\"", netns, line(e));
-            }
-          });
+      cleanups.add(() -> {
+        try {
+          EndpointInterface.forgetNeighbour(Path.of(netns), ip);
+        } catch (LibcException | KernelException e) {
+          LOG.debug("event=neighbour-not-removed netns={} cause=\"{}\"", netns, line(e));
+        }
+      });
     }
     wakeups.release();
   }

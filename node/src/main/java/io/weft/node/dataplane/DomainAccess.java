@@ -91,11 +91,10 @@ public final class DomainAccess {
     if (!wakeScheduled.get()
         && enforcer.grants().hasUnrecorded()
         && !wakeScheduled.getAndSet(true)) {
-      AFTER_BATCHING.execute(
-          () -> {
-            wakeScheduled.set(false);
-            wakeWorker.run();
-          });
+      AFTER_BATCHING.execute(() -> {
+        wakeScheduled.set(false);
+        wakeWorker.run();
+      });
     }
   }
 
@@ -128,10 +127,9 @@ public final class DomainAccess {
     Map<String, Integer> sizes = enforcer.grants().sizes();
     return answer.endpointIds().stream()
         .filter(id -> sizes.getOrDefault(id, 0) >= DomainGrants.MAX_PER_ENDPOINT)
-        .map(
-            id ->
-                "endpoint %s is using its limit of %d addresses"
-                    .formatted(id, DomainGrants.MAX_PER_ENDPOINT))
+        .map(id ->
+            "endpoint %s is using its limit of %d addresses"
+                .formatted(id, DomainGrants.MAX_PER_ENDPOINT))
         .findFirst()
         .orElse("the policy's rules are not installed");
   }

@@ -98,13 +98,12 @@ public final class HostManagers implements AutoCloseable {
   public void problems(Consumer<Problem> report) {
     if (driver == DriverKind.KERNEL) {
       LowPorts.unprivileged()
-          .ifPresent(
-              cause ->
-                  report.accept(
-                      Problem.warn(
-                          "frames-forgeable",
-                          "any local user can forge frames to peers, because " + cause,
-                          "set it to 1024, or switch drivers with 'weft up --set driver=user'")));
+          .ifPresent(cause ->
+              report.accept(
+                  Problem.warn(
+                      "frames-forgeable",
+                      "any local user can forge frames to peers, because " + cause,
+                      "set it to 1024, or switch drivers with 'weft up --set driver=user'")));
     }
     policy.problems(report);
     for (Manager.Degradation found : managers.problems(InputText::excerpt)) {

@@ -103,12 +103,11 @@ record InterfaceGuard(
       // follow.
       List<LinkState> refused =
           outward.stream()
-              .filter(
-                  link ->
-                      !link.kind().equals(LinkState.VETH)
-                          || (link.peer() != null
-                              && link.peer().namespace() == host.namespace()
-                              && onLan.contains(link.peer().index())))
+              .filter(link ->
+                  !link.kind().equals(LinkState.VETH)
+                      || (link.peer() != null
+                          && link.peer().namespace() == host.namespace()
+                          && onLan.contains(link.peer().index())))
               .toList();
       refused.stream()
           .filter(LinkState::up)

@@ -157,15 +157,14 @@ final class PolicyManager implements Manager {
             stale,
             enforcer
                 .weakness()
-                .map(
-                    weak ->
-                        Problem.warn(
-                            "policy-weakened",
-                            weak.detail()
-                                + (ignoresPublished
-                                    ? ", and it does not cover every client of published ports"
-                                    : ""),
-                            weak.remedy())));
+                .map(weak ->
+                    Problem.warn(
+                        "policy-weakened",
+                        weak.detail()
+                            + (ignoresPublished
+                                ? ", and it does not cover every client of published ports"
+                                : ""),
+                        weak.remedy())));
     if (!state.equals(reported)) {
       reported = state;
       inputs.accept(state);

@@ -29,15 +29,14 @@ final class TunnelActivity {
   Set<InetAddress> sample(Map<InetAddress, Long> frames) {
     Set<InetAddress> active = new TreeSet<>(AddressOrder.BY_OCTETS);
     Map<InetAddress, Samples> next = new HashMap<>();
-    frames.forEach(
-        (peer, count) -> {
-          Samples before = samples.getOrDefault(peer, new Samples(count, count, count));
-          Samples now = new Samples(before.middle(), before.newest(), count);
-          next.put(peer, now);
-          if (now.median() > before.median()) {
-            active.add(peer);
-          }
-        });
+    frames.forEach((peer, count) -> {
+      Samples before = samples.getOrDefault(peer, new Samples(count, count, count));
+      Samples now = new Samples(before.middle(), before.newest(), count);
+      next.put(peer, now);
+      if (now.median() > before.median()) {
+        active.add(peer);
+      }
+    });
     samples = next;
     return active;
   }

@@ -33,11 +33,10 @@ public final class TunnelPinger {
     long number = random.nextLong();
     Echo echo = new Echo();
     pending.put(number, echo);
-    unsent.add(
-        () -> {
-          echo.sentNanos = System.nanoTime();
-          link.send(peer, ProbePacket.probe(number, bytes));
-        });
+    unsent.add(() -> {
+      echo.sentNanos = System.nanoTime();
+      link.send(peer, ProbePacket.probe(number, bytes));
+    });
     link.wake();
     try {
       return echo.rttMillis

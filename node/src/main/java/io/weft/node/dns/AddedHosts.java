@@ -74,13 +74,12 @@ final class AddedHosts {
     announced.keySet().retainAll(wanted.keySet());
     // After an agent restart, the engine can describe a container before the state has it.
     byNetns.keySet().removeIf(netns -> !wanted.containsKey(netns) && !Files.exists(Path.of(netns)));
-    wanted.forEach(
-        (netns, clients) -> {
-          Announced last = announced.get(netns);
-          if (last == null || !last.clients().equals(clients)) {
-            announced.put(netns, new Announced(clients, announce(netns, clients)));
-          }
-        });
+    wanted.forEach((netns, clients) -> {
+      Announced last = announced.get(netns);
+      if (last == null || !last.clients().equals(clients)) {
+        announced.put(netns, new Announced(clients, announce(netns, clients)));
+      }
+    });
   }
 
   void renew(DnsState state) {
@@ -94,14 +93,13 @@ final class AddedHosts {
     List<CompletableFuture<Void>> pending = new ArrayList<>();
     byNetns
         .getOrDefault(netns, Map.of())
-        .forEach(
-            (name, addresses) -> {
-              stats.listener().onAddresses(ids, name, addresses, TTL_SECONDS);
-              pending.add(
-                  rules.allows(name)
-                      ? permits.permit(ids, name, addresses, TTL_SECONDS)
-                      : permits.observe(ids, name, addresses, TTL_SECONDS));
-            });
+        .forEach((name, addresses) -> {
+          stats.listener().onAddresses(ids, name, addresses, TTL_SECONDS);
+          pending.add(
+              rules.allows(name)
+                  ? permits.permit(ids, name, addresses, TTL_SECONDS)
+                  : permits.observe(ids, name, addresses, TTL_SECONDS));
+        });
     return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
   }
 }

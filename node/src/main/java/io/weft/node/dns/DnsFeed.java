@@ -155,10 +155,9 @@ public final class DnsFeed {
         tasks.put(
             service.name(),
             core.backends(service.name()).stream()
-                .filter(
-                    b ->
-                        b.state().passesChecks()
-                            && resolvable.of(b.host()).containsKey(b.endpoint().id()))
+                .filter(b ->
+                    b.state().passesChecks()
+                        && resolvable.of(b.host()).containsKey(b.endpoint().id()))
                 .map(Backend::endpoint)
                 .toList());
       }

@@ -187,12 +187,10 @@ public final class DnsService implements AutoCloseable {
   public void describe(Map<String, EngineSandbox> sandboxes) {
     merge("docker", sandboxes);
     submit(() -> check(ResolverSet::updateNeighbours));
-    submit(
-        () ->
-            check(
-                set -> {
-                  var _ = set.verifyClaims();
-                })); // Their servers may be known only now.
+    submit(() ->
+        check(set -> {
+          var _ = set.verifyClaims();
+        })); // Their servers may be known only now.
   }
 
   /** Publishes the bridges of podman's containers, and serves their names before returning. */
@@ -245,11 +243,10 @@ public final class DnsService implements AutoCloseable {
     refresh();
     List<CompletableFuture<Void>> pending = new ArrayList<>();
     check(set -> pending.add(set.verifyClaims()));
-    pending.forEach(
-        done ->
-            done.handle((_, _) -> true)
-                .completeOnTimeout(false, CLAIMS_SECONDS, TimeUnit.SECONDS)
-                .join());
+    pending.forEach(done ->
+        done.handle((_, _) -> true)
+            .completeOnTimeout(false, CLAIMS_SECONDS, TimeUnit.SECONDS)
+            .join());
   }
 
   /** Reports a response that an outside server sent to the endpoint at this bridge port. */

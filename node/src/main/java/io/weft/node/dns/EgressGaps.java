@@ -141,13 +141,10 @@ final class EgressGaps implements AutoCloseable {
         .zoneServers(rules)
         .filter(server -> docker.zone().routes(server.ip()) && !docker.zone().contains(server.ip()))
         .filter(server -> !rules.reaches(server.ip(), server.port()))
-        .map(
-            server ->
-                name + " may not query " + server.ip().getHostAddress() + " for a forwarded zone")
-        .forEach(
-            gap ->
-                gaps.add(
-                    Problem.warn(UNSERVED, gap, "allow that server's DNS port with a cidr rule")));
+        .map(server ->
+            name + " may not query " + server.ip().getHostAddress() + " for a forwarded zone")
+        .forEach(gap ->
+            gaps.add(Problem.warn(UNSERVED, gap, "allow that server's DNS port with a cidr rule")));
     if (docker.sandbox().netAdmin()) {
       gaps.add(
           Problem.warn(
@@ -171,14 +168,11 @@ final class EgressGaps implements AutoCloseable {
   private static boolean hasOtherResolver(Owner owner, List<InetAddress> replaced) {
     return owner.isPlugin()
         && Stream.of("overlay", "btrfs", "zfs", "vfs")
-            .map(
-                driver ->
-                    PODMAN_STATE.resolve(
-                        driver + "-containers", owner.id(), "userdata/resolv.conf"))
+            .map(driver ->
+                PODMAN_STATE.resolve(driver + "-containers", owner.id(), "userdata/resolv.conf"))
             .flatMap(file -> ResolvConf.nameservers(file).stream().limit(1))
-            .anyMatch(
-                server ->
-                    !server.equals(Resolver.ADDRESS.getAddress()) && !replaced.contains(server));
+            .anyMatch(server ->
+                !server.equals(Resolver.ADDRESS.getAddress()) && !replaced.contains(server));
   }
 
   private static Problem unchecked(String what, RuntimeException cause) {

@@ -37,12 +37,11 @@ final class StandbyPermits implements Permits {
   public CompletableFuture<Void> permit(
       List<String> endpointIds, String name, List<InetAddress> addresses, int ttlSeconds) {
     var answer = new DomainGrants.Answer(endpointIds, name, addresses, ttlSeconds);
-    return CompletableFuture.runAsync(
-        () -> {
-          if (!installed().contains(answer)) {
-            throw new IllegalStateException("the answer has a new address");
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      if (!installed().contains(answer)) {
+        throw new IllegalStateException("the answer has a new address");
+      }
+    });
   }
 
   private synchronized InstalledGrants installed() {

@@ -103,11 +103,8 @@ final class FirewallChecks {
     }
     // Oracle Cloud's images have this rule, and ufw's would come after it.
     if (found.stream()
-        .anyMatch(
-            f ->
-                f.drop()
-                    .rule()
-                    .contains("-A INPUT -j REJECT --reject-with icmp-host-prohibited"))) {
+        .anyMatch(f ->
+            f.drop().rule().contains("-A INPUT -j REJECT --reject-with icmp-host-prohibited"))) {
       return "iptables -I INPUT -p tcp --dport %1$d -j ACCEPT && iptables -I INPUT -p udp -m multiport --dports %1$d,%2$d -j ACCEPT; add both to the saved rules, such as /etc/iptables/rules.v4"
           .formatted(gossip, esp);
     }
@@ -129,12 +126,11 @@ final class FirewallChecks {
     for (NetworkView network : present) {
       Stream.of(network.subnet(), network.subnet6())
           .filter(Objects::nonNull)
-          .forEach(
-              subnet ->
-                  note(
-                      found,
-                      "traffic within " + network.name() + " (" + subnet + ")",
-                      within(network.vni(), IpPrefix.parse(subnet))));
+          .forEach(subnet ->
+              note(
+                  found,
+                  "traffic within " + network.name() + " (" + subnet + ")",
+                  within(network.vni(), IpPrefix.parse(subnet))));
     }
     if (present.isEmpty()) {
       note(

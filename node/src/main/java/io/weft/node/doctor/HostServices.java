@@ -46,11 +46,9 @@ final class HostServices {
   private static Check check(Path root, Manager manager) {
     List<String> missing =
         manager.files().stream()
-            .filter(
-                file ->
-                    manager.directories().stream()
-                        .allMatch(
-                            directory -> Files.notExists(root.resolve(directory).resolve(file))))
+            .filter(file ->
+                manager.directories().stream()
+                    .allMatch(directory -> Files.notExists(root.resolve(directory).resolve(file))))
             .toList();
     return missing.isEmpty()
         ? Check.ok(manager.name(), "Weft's configuration is installed")
@@ -69,10 +67,9 @@ final class HostServices {
     List<NeighbourTable> tables = NeighbourTable.read();
     String detail =
         tables.stream()
-            .map(
-                t ->
-                    "%d %s entries, %d overflows since boot"
-                        .formatted(t.limit(), t.ipv6() ? "IPv6" : "IPv4", t.overflows()))
+            .map(t ->
+                "%d %s entries, %d overflows since boot"
+                    .formatted(t.limit(), t.ipv6() ? "IPv6" : "IPv4", t.overflows()))
             .collect(Collectors.joining("; "));
     return Check.ok("gc_thresh3", detail);
   }

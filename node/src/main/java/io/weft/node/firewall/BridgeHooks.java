@@ -31,11 +31,10 @@ public final class BridgeHooks {
     }
     List<Packet> samples =
         subnets.entrySet().stream()
-            .flatMap(
-                entry ->
-                    Stream.ofNullable(links.get(DeviceNames.bridge(entry.getValue())))
-                        .filter(bridge -> !areEnabled(bridge, entry.getKey().isIpv6()))
-                        .flatMap(bridge -> samples(bridge.name(), entry.getKey())))
+            .flatMap(entry ->
+                Stream.ofNullable(links.get(DeviceNames.bridge(entry.getValue())))
+                    .filter(bridge -> !areEnabled(bridge, entry.getKey().isIpv6()))
+                    .flatMap(bridge -> samples(bridge.name(), entry.getKey())))
             .toList();
     if (samples.isEmpty()) {
       return Optional.empty();

@@ -88,26 +88,25 @@ public record DumpedTable(
   private List<Chain> nftChains() {
     List<Chain> chains = new ArrayList<>();
     blocks("chain")
-        .forEach(
-            (chain, body) -> {
-              String hook = "";
-              boolean nat = false;
-              Line policy = null;
-              List<Line> rules = new ArrayList<>();
-              for (String line : body) {
-                Matcher base = NFT_HOOK.matcher(line);
-                Matcher counter = NFT_COUNTER.matcher(line);
-                if (base.matches()) {
-                  hook = savedByIptables && IPTABLES_CHAINS.contains(chain) ? "" : base.group(2);
-                  nat = base.group(1).equals("nat");
-                  policy = line.contains("policy drop") ? new Line(line, -1) : null;
-                } else if (!line.startsWith("comment ")) {
-                  long packets = counter.find() ? Long.parseLong(counter.group(1)) : -1;
-                  rules.add(new Line(counter.replaceAll("").strip(), packets));
-                }
-              }
-              chains.add(new Chain(chain, hook, nat, policy, rules));
-            });
+        .forEach((chain, body) -> {
+          String hook = "";
+          boolean nat = false;
+          Line policy = null;
+          List<Line> rules = new ArrayList<>();
+          for (String line : body) {
+            Matcher base = NFT_HOOK.matcher(line);
+            Matcher counter = NFT_COUNTER.matcher(line);
+            if (base.matches()) {
+              hook = savedByIptables && IPTABLES_CHAINS.contains(chain) ? "" : base.group(2);
+              nat = base.group(1).equals("nat");
+              policy = line.contains("policy drop") ? new Line(line, -1) : null;
+            } else if (!line.startsWith("comment ")) {
+              long packets = counter.find() ? Long.parseLong(counter.group(1)) : -1;
+              rules.add(new Line(counter.replaceAll("").strip(), packets));
+            }
+          }
+          chains.add(new Chain(chain, hook, nat, policy, rules));
+        });
     return chains;
   }
 
@@ -115,12 +114,11 @@ public record DumpedTable(
   public Map<String, String> sets() {
     Map<String, String> sets = new HashMap<>();
     blocks("(set|map)")
-        .forEach(
-            (set, body) -> {
-              String text = String.join(" ", body);
-              int start = text.indexOf("elements = {");
-              sets.put(set, start < 0 ? "{ }" : text.substring(text.indexOf('{', start)));
-            });
+        .forEach((set, body) -> {
+          String text = String.join(" ", body);
+          int start = text.indexOf("elements = {");
+          sets.put(set, start < 0 ? "{ }" : text.substring(text.indexOf('{', start)));
+        });
     return sets;
   }
 

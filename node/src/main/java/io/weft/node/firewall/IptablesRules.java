@@ -49,11 +49,9 @@ final class IptablesRules {
         (packet, marked) ->
             Match.all(
                 matches.stream()
-                    .map(
-                        o ->
-                            test(o, packet, marked)
-                                .negatedIf(
-                                    o.negated() || (inverted && o.value().equals("rpfilter"))))),
+                    .map(o ->
+                        test(o, packet, marked)
+                            .negatedIf(o.negated() || (inverted && o.value().equals("rpfilter"))))),
         action,
         table + target.value());
   }
@@ -110,9 +108,8 @@ final class IptablesRules {
     return Match.of(
         Stream.of(list.split(",", -1))
             .map(range -> range.split(":", -1))
-            .anyMatch(
-                ends ->
-                    Integer.parseInt(ends[0]) <= port
-                        && port <= Integer.parseInt(ends[ends.length - 1])));
+            .anyMatch(ends ->
+                Integer.parseInt(ends[0]) <= port
+                    && port <= Integer.parseInt(ends[ends.length - 1])));
   }
 }

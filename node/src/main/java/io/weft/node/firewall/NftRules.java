@@ -47,7 +47,9 @@ final class NftRules {
               && !(savedByIptables && DumpedTable.IPTABLES_CHAINS.contains(name))
               && !body.path("type").asString("").equals("nat")) {
             String policy =
-                body.path("policy").asString("").equals("drop") ? table + name + " policy drop" : null;
+                body.path("policy").asString("").equals("drop")
+                    ? table + name + " policy drop"
+                    : null;
             chains.add(
                 new Chains.Base(
                     table + name,
@@ -129,7 +131,8 @@ final class NftRules {
     JsonNode body = expression.path(kind(expression));
     return switch (kind(expression)) {
       case "meta" -> meta(body.path("key").asString(""), packet, marked);
-      case "payload" -> header(body.path("protocol").asString(""), body.path("field").asString(""), packet);
+      case "payload" ->
+          header(body.path("protocol").asString(""), body.path("field").asString(""), packet);
       case "exthdr" -> body.has("field") ? Special.ABSENT : "false";
       case "fib" -> route(chain, body, packet);
       case "ct" ->

@@ -85,11 +85,10 @@ final class EventStream {
                 TimeUnit.SECONDS);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              heartbeat.cancel(false);
-              subscription.close();
-            });
+        .addListener(closed -> {
+          heartbeat.cancel(false);
+          subscription.close();
+        });
   }
 
   private void event(EventView event) {

@@ -103,12 +103,11 @@ final class RequestBinder {
       case null -> throw invalid("'" + name + "' must not contain null");
       case Collection<?> items -> items.forEach(item -> refuseNulls(name, item));
       case Map<?, ?> labels ->
-          labels.forEach(
-              (key, label) -> {
-                if (label == null) {
-                  throw invalid("label '" + key + "' has no value; set one or omit the label");
-                }
-              });
+          labels.forEach((key, label) -> {
+            if (label == null) {
+              throw invalid("label '" + key + "' has no value; set one or omit the label");
+            }
+          });
       case Record record -> {
         for (Field component : FIELDS.get(record.getClass())) {
           Object field = invoke(component.accessor(), record, List.of());

@@ -84,10 +84,9 @@ public record Enrollment(
     }
     admission
         .flatMap(Admission::note)
-        .or(
-            () ->
-                Optional.of("no other host of this name has anything left to take over")
-                    .filter(_ -> replace))
+        .or(() ->
+            Optional.of("no other host of this name has anything left to take over")
+                .filter(_ -> replace))
         .ifPresent(notes);
     return new Outcome(false, admission.map(Admission::routes).orElse(List.of()));
   }

@@ -21,14 +21,13 @@ public final class Foreground implements Supervisor {
     started = true;
     Thread.ofPlatform()
         .name("weft-agent")
-        .start(
-            () -> {
-              try {
-                exit.complete(launcher.run(config.file(), config.agentFlags()));
-              } catch (Throwable e) {
-                exit.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            exit.complete(launcher.run(config.file(), config.agentFlags()));
+          } catch (Throwable e) {
+            exit.completeExceptionally(e);
+          }
+        });
   }
 
   @Override

@@ -69,10 +69,9 @@ record LeftEndpoints(HostFiles files, List<LocalEndpoint> all) {
         Map<String, String> own = e.record().labels();
         return policies.stream()
             .filter(policy -> policy.network().equals(e.networkName()))
-            .anyMatch(
-                policy ->
-                    policy.selects(own)
-                        || PolicyLabels.withImage(own).filter(policy::selects).isPresent());
+            .anyMatch(policy ->
+                policy.selects(own)
+                    || PolicyLabels.withImage(own).filter(policy::selects).isPresent());
       };
     } catch (IOException | MalformedRegistryException _) {
       return _ -> true;

@@ -203,16 +203,15 @@ public final class AgentMetrics {
           service.name());
       backends.stream()
           .collect(Collectors.groupingBy(Backend::state, Collectors.counting()))
-          .forEach(
-              (state, count) ->
-                  sample.gauge(
-                      "weft.service.backends",
-                      "Backends in each state",
-                      count,
-                      "service",
-                      service.name(),
-                      "state",
-                      state.label()));
+          .forEach((state, count) ->
+              sample.gauge(
+                  "weft.service.backends",
+                  "Backends in each state",
+                  count,
+                  "service",
+                  service.name(),
+                  "state",
+                  state.label()));
     }
   }
 
@@ -245,13 +244,12 @@ public final class AgentMetrics {
     health.warnings().stream()
         .map(w -> List.of("code", w.code(), "level", w.level()))
         .distinct()
-        .forEach(
-            tags ->
-                sample.gauge(
-                    "weft.warning",
-                    "1 for each kind of current warning",
-                    1,
-                    tags.toArray(String[]::new)));
+        .forEach(tags ->
+            sample.gauge(
+                "weft.warning",
+                "1 for each kind of current warning",
+                1,
+                tags.toArray(String[]::new)));
   }
 
   private static String label(Enum<?> constant) {

@@ -92,12 +92,11 @@ final class ContainerMetrics {
       next.put(tags(stats), container);
       ranked.add(container);
     }
-    containers.forEach(
-        (tags, container) -> {
-          if (!next.containsKey(tags)) {
-            end(container);
-          }
-        });
+    containers.forEach((tags, container) -> {
+      if (!next.containsKey(tags)) {
+        end(container);
+      }
+    });
     containers = next;
     ranked.sort(
         Comparator.comparingDouble(Container::rank).thenComparing(Container::exported).reversed());

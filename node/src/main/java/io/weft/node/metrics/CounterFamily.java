@@ -27,12 +27,11 @@ final class CounterFamily {
   /** Sets the values for the next scrape. */
   synchronized void update(Map<String, Long> current) {
     counts = current;
-    meters.forEach(
-        (key, meter) -> {
-          if (!current.containsKey(key)) {
-            registry.remove(meter);
-          }
-        });
+    meters.forEach((key, meter) -> {
+      if (!current.containsKey(key)) {
+        registry.remove(meter);
+      }
+    });
     meters.keySet().retainAll(current.keySet());
     current.keySet().forEach(key -> meters.computeIfAbsent(key, this::register));
   }

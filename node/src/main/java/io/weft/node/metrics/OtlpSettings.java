@@ -106,10 +106,8 @@ final class OtlpSettings {
     choice(METRICS + "DEFAULT_HISTOGRAM_AGGREGATION", "", "explicit_bucket_histogram");
     unread.remove(option("INSECURE")); // specified to have no effect on HTTP
     unread.keySet().stream()
-        .filter(
-            name ->
-                name.matches(
-                    "OTEL_(EXPORTER_OTLP_(?!TRACES|LOGS|PROFILES)|METRIC|.*CONFIG_FILE).*"))
+        .filter(name ->
+            name.matches("OTEL_(EXPORTER_OTLP_(?!TRACES|LOGS|PROFILES)|METRIC|.*CONFIG_FILE).*"))
         .forEach(name -> report(name, "remove it from the agent's environment"));
   }
 

@@ -16,13 +16,12 @@ final class TrafficTotal {
    * Adds each tunnel's increase since the last call, unless it is excluded, and returns the sum.
    */
   long update(Map<InetAddress, Long> counts, Set<InetAddress> excluded) {
-    counts.forEach(
-        (peer, count) -> {
-          long before = last.getOrDefault(peer, 0L);
-          if (!excluded.contains(peer)) {
-            total += count < before ? count : count - before; // a reopened tunnel starts from zero
-          }
-        });
+    counts.forEach((peer, count) -> {
+      long before = last.getOrDefault(peer, 0L);
+      if (!excluded.contains(peer)) {
+        total += count < before ? count : count - before; // a reopened tunnel starts from zero
+      }
+    });
     last = counts;
     return total;
   }

@@ -129,14 +129,13 @@ public final class TunnelMetrics {
     all.forEach(peer -> present.add(peer.address()));
     peers
         .entrySet()
-        .removeIf(
-            known -> {
-              boolean gone = !present.contains(known.getKey());
-              if (gone) {
-                known.getValue().all().forEach(registry::remove);
-              }
-              return gone;
-            });
+        .removeIf(known -> {
+          boolean gone = !present.contains(known.getKey());
+          if (gone) {
+            known.getValue().all().forEach(registry::remove);
+          }
+          return gone;
+        });
     for (WatchedPeer peer : all) {
       if (peers.size() >= MAX_PEERS) {
         return;
@@ -151,13 +150,12 @@ public final class TunnelMetrics {
     List<Meter> all = new ArrayList<>();
     Timer rtt = rtt(tags);
     all.add(rtt);
-    COUNTERS.forEach(
-        counter ->
-            all.add(
-                FunctionCounter.builder(counter.name(), this, m -> m.of(address, counter.value()))
-                    .description(counter.help())
-                    .tags(tags)
-                    .register(registry)));
+    COUNTERS.forEach(counter ->
+        all.add(
+            FunctionCounter.builder(counter.name(), this, m -> m.of(address, counter.value()))
+                .description(counter.help())
+                .tags(tags)
+                .register(registry)));
     return new Known(rtt, all);
   }
 

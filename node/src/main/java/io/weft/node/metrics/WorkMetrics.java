@@ -16,12 +16,11 @@ public final class WorkMetrics {
   public static void queues(
       MeterRegistry registry, Supplier<Number> control, Supplier<Number> kernel) {
     Map.of("control", control, "kernel", kernel)
-        .forEach(
-            (name, depth) ->
-                Gauge.builder("weft.queue.depth", depth)
-                    .description("Work that waits for a thread")
-                    .tag("queue", name)
-                    .register(registry));
+        .forEach((name, depth) ->
+            Gauge.builder("weft.queue.depth", depth)
+                .description("Work that waits for a thread")
+                .tag("queue", name)
+                .register(registry));
   }
 
   public static void domainGrants(MeterRegistry registry, Supplier<Number> count) {

@@ -76,11 +76,10 @@ public final class SupportBundle {
             .formatted(WeftVersion.current(), Runtime.version(), Instant.now()));
     bundle.addAgent(bundle.addDoctor(client, configFile, overrides));
     new TreeMap<>(HostCommands.ALL)
-        .forEach(
-            (name, command) ->
-                bundle.attempt(
-                    command,
-                    () -> bundle.files.put("host/" + name + ".txt", HostCommands.run(command))));
+        .forEach((name, command) ->
+            bundle.attempt(
+                command,
+                () -> bundle.files.put("host/" + name + ".txt", HostCommands.run(command))));
     if (!bundle.missing.isEmpty()) {
       bundle.files.put("missing.txt", String.join("\n", bundle.missing) + "\n");
     }

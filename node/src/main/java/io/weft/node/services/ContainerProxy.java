@@ -94,11 +94,10 @@ public final class ContainerProxy implements Manager, AutoCloseable {
         proxied.isEmpty()
             ? Map.<String, List<DesiredPolicy.Endpoint>>of()
             : desired.policy().publishedFilters();
-    proxied.forEach(
-        (id, endpoint) ->
-            desired.policy().networks().stream()
-                .filter(network -> network.vni() == endpoint.vni())
-                .forEach(network -> addPorts(id, endpoint, network, filters, wanted)));
+    proxied.forEach((id, endpoint) ->
+        desired.policy().networks().stream()
+            .filter(network -> network.vni() == endpoint.vni())
+            .forEach(network -> addPorts(id, endpoint, network, filters, wanted)));
     listeners.route(wanted);
     List<ApplyFailure> failures = new ArrayList<>();
     for (ProxyFlows.Port port : wanted.keySet()) {

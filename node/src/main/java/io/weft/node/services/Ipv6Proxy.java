@@ -132,10 +132,8 @@ public final class Ipv6Proxy implements Manager, AutoCloseable {
       for (Frontend frontend : frontends) {
         frontend.proxied().stream()
             .filter(port -> port.covers(own))
-            .forEach(
-                port ->
-                    ports.put(
-                        new ProxyFlows.Port(frontend.protocol(), own, port.port()), frontend));
+            .forEach(port ->
+                ports.put(new ProxyFlows.Port(frontend.protocol(), own, port.port()), frontend));
       }
     }
     return Collections.unmodifiableMap(ports);

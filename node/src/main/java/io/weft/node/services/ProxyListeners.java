@@ -80,9 +80,8 @@ final class ProxyListeners implements AutoCloseable {
   /** The bound port of each published one. */
   Map<ProxyFlows.Port, Integer> localPorts() {
     Map<ProxyFlows.Port, Integer> bound = new HashMap<>();
-    listeners.forEach(
-        (port, listener) ->
-            bound.put(port, ((InetSocketAddress) listener.localAddress()).getPort()));
+    listeners.forEach((port, listener) ->
+        bound.put(port, ((InetSocketAddress) listener.localAddress()).getPort()));
     return bound;
   }
 

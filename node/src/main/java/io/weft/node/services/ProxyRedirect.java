@@ -65,9 +65,8 @@ final class ProxyRedirect implements AutoCloseable {
     if (ports.isEmpty()) {
       return;
     }
-    ports.forEach(
-        (port, target) ->
-            sentTo(rules, port, port.number()).nat().to(port.ip().toInetAddress(), target));
+    ports.forEach((port, target) ->
+        sentTo(rules, port, port.number()).nat().to(port.ip().toInetAddress(), target));
     // A client that calls the ephemeral port would avoid the firewall's rules for the published
     // one.
     ports.forEach((port, target) -> sentTo(rules, port, target).drop());

@@ -153,21 +153,20 @@ public final class SocketTable {
     Set<TcpPeer> peers = new HashSet<>();
     // Each table lists its listeners first.
     boolean overflow =
-        anyTcp(
-            row -> {
-              if (row.state() == LISTEN) {
-                listening.add(row.port());
-              } else if (row.state() == ESTABLISHED && !row.fromItself()) {
-                boolean inbound = listening.contains(row.port());
-                peers.add(
-                    new TcpPeer(
-                        address(row.address()),
-                        address(row.peer()),
-                        inbound ? row.port() : row.peerPort(),
-                        inbound));
-              }
-              return peers.size() > MAX_PEERS;
-            });
+        anyTcp(row -> {
+          if (row.state() == LISTEN) {
+            listening.add(row.port());
+          } else if (row.state() == ESTABLISHED && !row.fromItself()) {
+            boolean inbound = listening.contains(row.port());
+            peers.add(
+                new TcpPeer(
+                    address(row.address()),
+                    address(row.peer()),
+                    inbound ? row.port() : row.peerPort(),
+                    inbound));
+          }
+          return peers.size() > MAX_PEERS;
+        });
     if (overflow) {
       throw new IOException("more than " + MAX_PEERS + " TCP peers");
     }

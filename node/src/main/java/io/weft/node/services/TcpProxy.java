@@ -58,14 +58,13 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
     closeAfter(service, client);
     closeAfter(client, service);
     var _ =
-        connected.addListener(
-            result -> {
-              if (result.isSuccess()) {
-                configure(service);
-                client.read();
-                service.read();
-              }
-            });
+        connected.addListener(result -> {
+          if (result.isSuccess()) {
+            configure(service);
+            client.read();
+            service.read();
+          }
+        });
   }
 
   /**
@@ -86,10 +85,9 @@ final class TcpProxy extends ChannelInboundHandlerAdapter {
     var _ =
         first
             .closeFuture()
-            .addListener(
-                _ -> {
-                  var _ = second.close();
-                });
+            .addListener(_ -> {
+              var _ = second.close();
+            });
   }
 
   @Override

@@ -91,15 +91,14 @@ final class AgentWarmUp {
     try (NettyTransport one = new NettyTransport(any, identity, id -> false);
         NettyTransport other = new NettyTransport(any, identity, id -> false)) {
       Inbox inbox = new Inbox(cause -> {});
-      inbox.open(
-          input -> {
-            if (input instanceof HostInput.Dialed dialed) {
-              one.send(dialed.linkId(), Channel.GOSSIP, new byte[1]);
-              up.countDown();
-            } else if (input instanceof HostInput.Message) {
-              up.countDown();
-            }
-          });
+      inbox.open(input -> {
+        if (input instanceof HostInput.Dialed dialed) {
+          one.send(dialed.linkId(), Channel.GOSSIP, new byte[1]);
+          up.countDown();
+        } else if (input instanceof HostInput.Message) {
+          up.countDown();
+        }
+      });
       one.start(inbox);
       other.start(inbox);
       one.sendDatagram(other.localAddress(), new byte[1]);

@@ -113,11 +113,10 @@ public final class CacheableJars {
     return format.transformClass(
         model,
         ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)
-            .andThen(
-                (builder, element) ->
-                    builder.with(
-                        element instanceof ClassFileVersion
-                            ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0)
-                            : element)));
+            .andThen((builder, element) ->
+                builder.with(
+                    element instanceof ClassFileVersion
+                        ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0)
+                        : element)));
   }
 }

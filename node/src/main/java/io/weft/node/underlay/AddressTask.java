@@ -84,14 +84,10 @@ public final class AddressTask implements HostTask {
     try {
       List<PeerAddress> current = peers.get();
       return PeerLookup.localAddress(current)
-          .or(
-              () ->
-                  Optional.of(AddressChoice.detect(current).address())
-                      .filter(
-                          only ->
-                              AddressOwner.of(only)
-                                  .map(LinkState::name)
-                                  .equals(Optional.of(device))));
+          .or(() ->
+              Optional.of(AddressChoice.detect(current).address())
+                  .filter(only ->
+                      AddressOwner.of(only).map(LinkState::name).equals(Optional.of(device))));
     } catch (ApiException | KernelException | NetlinkException | LibcException _) {
       return Optional.empty();
     }

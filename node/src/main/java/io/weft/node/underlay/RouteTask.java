@@ -37,15 +37,13 @@ final class RouteTask implements HostTask {
   private static Optional<Problem> overlap(Network network, List<IpPrefix> routes) {
     IpPrefix subnet6 = network.subnet6();
     return routes.stream()
-        .filter(
-            route ->
-                route.overlaps(network.subnet()) || (subnet6 != null && route.overlaps(subnet6)))
+        .filter(route ->
+            route.overlaps(network.subnet()) || (subnet6 != null && route.overlaps(subnet6)))
         .findFirst()
-        .map(
-            route ->
-                Problem.warn(
-                    "subnet-overlap",
-                    "network %s overlaps this host's route to %s".formatted(network.name(), route),
-                    "if its endpoints must reach those addresses, create it with another --subnet"));
+        .map(route ->
+            Problem.warn(
+                "subnet-overlap",
+                "network %s overlaps this host's route to %s".formatted(network.name(), route),
+                "if its endpoints must reach those addresses, create it with another --subnet"));
   }
 }

@@ -211,18 +211,17 @@ record LargeCluster(int hosts, String userText) implements AdminContent {
     List<String> states = List.of("unhealthy", "draining", "healthy");
     List<BackendView> backends =
         IntStream.range(0, 30)
-            .mapToObj(
-                n ->
-                    new BackendView(
-                        "",
-                        n == 4 ? userText : "web-" + n,
-                        "",
-                        "",
-                        states.get(Math.min(n, 2)),
-                        n == 3 ? 5 : 1,
-                        n > 2,
-                        null,
-                        null))
+            .mapToObj(n ->
+                new BackendView(
+                    "",
+                    n == 4 ? userText : "web-" + n,
+                    "",
+                    "",
+                    states.get(Math.min(n, 2)),
+                    n == 3 ? 5 : 1,
+                    n > 2,
+                    null,
+                    null))
             .toList();
     return page(
         new ServiceView("api", "blue", "10.32.15.253", null, null, balancer, List.of(), null),

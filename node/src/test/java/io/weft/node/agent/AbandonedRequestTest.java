@@ -71,11 +71,10 @@ class AbandonedRequestTest {
 
     public static void main(String[] args) throws Exception {
       Thread.currentThread()
-          .setUncaughtExceptionHandler(
-              (thread, e) -> {
-                thread.getThreadGroup().uncaughtException(thread, e);
-                Runtime.getRuntime().halt(1);
-              });
+          .setUncaughtExceptionHandler((thread, e) -> {
+            thread.getThreadGroup().uncaughtException(thread, e);
+            Runtime.getRuntime().halt(1);
+          });
       Path socket = Path.of(args[0], "weft.sock");
       var settings = new TreeMap<String, String>();
       settings.put("dataDir", args[0] + "/data");

@@ -83,10 +83,8 @@ class ThrottledAgentTest {
         kernel.change(new KernelChange.SetUp("lo", true));
         new HostBootstrap().init(null, settings);
         try (var _ =
-            host.call(
-                () ->
-                    AgentProcess.start(
-                        Settings.effective(null, settings), List.of(new BusyAgent())))) {
+            host.call(() ->
+                AgentProcess.start(Settings.effective(null, settings), List.of(new BusyAgent())))) {
           System.out.println(BUSY);
           System.in.readAllBytes(); // returns if the test's JVM dies
         }

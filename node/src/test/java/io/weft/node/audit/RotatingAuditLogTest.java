@@ -43,14 +43,13 @@ final class RotatingAuditLogTest {
 
   private void write(int entries) throws IOException {
     for (int i = 0; i < entries; i++) {
-      log.write(
-          open -> {
-            try {
-              open.append("join", Map.of());
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
+      log.write(open -> {
+        try {
+          open.append("join", Map.of());
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
     }
     log.force();
   }

@@ -115,12 +115,11 @@ final class ControlLoopTest {
   void timersFireWhileReadsNeverStop() throws Exception {
     var steps = new AtomicInteger();
     var fired = new CompletableFuture<Boolean>();
-    loop.afterEachStep(
-        _ -> {
-          if (steps.incrementAndGet() > 1) { // the first step is for the constructor's input
-            fired.complete(true);
-          }
-        });
+    loop.afterEachStep(_ -> {
+      if (steps.incrementAndGet() > 1) { // the first step is for the constructor's input
+        fired.complete(true);
+      }
+    });
     readForever();
     loop.start();
 

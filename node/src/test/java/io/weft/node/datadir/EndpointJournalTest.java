@@ -43,22 +43,21 @@ class EndpointJournalTest {
   private static LocalState state(IntStream numbers) {
     return LocalState.NONE.with(
         numbers
-            .mapToObj(
-                n ->
-                    new LocalEndpoint(
-                        new EndpointRecord(
-                            "%012x".formatted(n),
-                            "e" + n,
-                            "net",
-                            1,
-                            List.of(InetAddress.ofLiteral("10.0.0." + n)),
-                            new MacAddress(n),
-                            new TreeMap<>(Map.of("app", "w\u00e9b\n" + n % 3)),
-                            1),
+            .mapToObj(n ->
+                new LocalEndpoint(
+                    new EndpointRecord(
+                        "%012x".formatted(n),
+                        "e" + n,
                         "net",
-                        "/run/netns/e" + n,
-                        "eth0",
-                        true))
+                        1,
+                        List.of(InetAddress.ofLiteral("10.0.0." + n)),
+                        new MacAddress(n),
+                        new TreeMap<>(Map.of("app", "w\u00e9b\n" + n % 3)),
+                        1),
+                    "net",
+                    "/run/netns/e" + n,
+                    "eth0",
+                    true))
             .toList());
   }
 

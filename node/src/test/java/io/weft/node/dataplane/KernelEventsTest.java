@@ -38,15 +38,14 @@ class KernelEventsTest {
     CountDownLatch drift = new CountDownLatch(1);
     try (var host = namespace();
         var _ =
-            host.call(
-                () ->
-                    new KernelEvents(
-                        DriverKind.KERNEL,
-                        scope -> {
-                          if (scope == ReconcileDepth.DRIFT) {
-                            drift.countDown();
-                          }
-                        }))) {
+            host.call(() ->
+                new KernelEvents(
+                    DriverKind.KERNEL,
+                    scope -> {
+                      if (scope == ReconcileDepth.DRIFT) {
+                        drift.countDown();
+                      }
+                    }))) {
       Netns.sh(host, command);
       assertThat(drift.await(1, TimeUnit.MINUTES)).isTrue();
     }

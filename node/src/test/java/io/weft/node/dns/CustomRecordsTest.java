@@ -339,19 +339,18 @@ final class CustomRecordsTest {
         rig.keep(rig.host.call(() -> new DatagramSocket(53, InetAddress.ofLiteral("127.0.0.4"))));
     DatagramSocket back = rig.udp(client);
     AtomicInteger queries = new AtomicInteger();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              DatagramPacket packet = new DatagramPacket(new byte[512], 512);
-              server.receive(packet);
-              queries.incrementAndGet();
-              back.send(new DatagramPacket(packet.getData(), packet.getLength()));
-            }
-          } catch (IOException _) {
-            // Closed by the test.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          DatagramPacket packet = new DatagramPacket(new byte[512], 512);
+          server.receive(packet);
+          queries.incrementAndGet();
+          back.send(new DatagramPacket(packet.getData(), packet.getLength()));
+        }
+      } catch (IOException _) {
+        // Closed by the test.
+      }
+    });
     define("corp.test FORWARD 127.0.0.4");
     assertThat(summary("a.corp.test")).containsExactly("SERVFAIL");
     assertThat(queries).hasValueBetween(1, 4);
@@ -417,10 +416,9 @@ final class CustomRecordsTest {
     List<DnsRecordSet> sets =
         Stream.of(lines)
             .map(line -> line.split(" ", 3))
-            .map(
-                f ->
-                    new DnsRecordSet(
-                        network, f[0], DnsRecordSet.Type.parse(f[1]), List.of(f[2].split(",", -1))))
+            .map(f ->
+                new DnsRecordSet(
+                    network, f[0], DnsRecordSet.Type.parse(f[1]), List.of(f[2].split(",", -1))))
             .toList();
     rig.preferences =
         new Preferences(

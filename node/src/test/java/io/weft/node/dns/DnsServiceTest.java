@@ -302,9 +302,9 @@ final class DnsServiceTest {
             sh(
                 container,
                 """
-        nft flush ruleset && table=$(nft list tables | grep weft-dns) &&
-        ! nft delete $table && ! nft flush $table && ! nft add $table '{ flags dormant; }'
-        """))
+                nft flush ruleset && table=$(nft list tables | grep weft-dns) &&
+                ! nft delete $table && ! nft flush $table && ! nft add $table '{ flags dormant; }'
+                """))
         .isTrue();
     assertThat(container.dig("+short db.blue.weft")).isEqualTo("10.1.0.1");
   }
@@ -336,11 +336,8 @@ final class DnsServiceTest {
     bare.namespace().call(() -> Programs.command("ip", "address", "flush", "lo").start().waitFor());
     assertThat(rig.attach(bare, "blue", true)).isFalse();
     bare.namespace()
-        .call(
-            () ->
-                Programs.command("ip", "address", "add", "127.0.0.1/8", "dev", "lo")
-                    .start()
-                    .waitFor());
+        .call(() ->
+            Programs.command("ip", "address", "add", "127.0.0.1/8", "dev", "lo").start().waitFor());
     until(() -> bare.dig("+short db").equals("10.1.0.1"));
   }
 
@@ -351,11 +348,10 @@ final class DnsServiceTest {
     rig.clients.add(new DnsState.Client(file, "blue", MacAddress.ZERO, true, true));
     rig.service.update(rig.state());
     List<Problem> problems = new ArrayList<>();
-    until(
-        () -> {
-          rig.service.problems(problems::add);
-          return !problems.isEmpty();
-        });
+    until(() -> {
+      rig.service.problems(problems::add);
+      return !problems.isEmpty();
+    });
     assertThat(problems.getFirst().code()).isEqualTo("dns-unavailable");
     assertThat(problems.getFirst().remedy()).contains(file);
   }

@@ -344,12 +344,11 @@ final class DomainLookupTest {
 
   private static String name(String... labels) {
     return Stream.of(labels)
-        .map(
-            label ->
-                "%02x%s"
-                    .formatted(
-                        label.length(),
-                        HexFormat.of().formatHex(label.getBytes(StandardCharsets.US_ASCII))))
+        .map(label ->
+            "%02x%s"
+                .formatted(
+                    label.length(),
+                    HexFormat.of().formatHex(label.getBytes(StandardCharsets.US_ASCII))))
         .collect(Collectors.joining("", "", "00"));
   }
 }

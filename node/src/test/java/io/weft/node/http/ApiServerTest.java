@@ -163,15 +163,14 @@ final class ApiServerTest {
     List<String> seen = new ArrayList<>();
     CompletableFuture<Void> firstSeen = new CompletableFuture<>();
     CompletableFuture<Void> done =
-        CompletableFuture.runAsync(
-            () ->
-                client.follow(
-                    0,
-                    event -> {
-                      seen.add(event.subject());
-                      firstSeen.complete(null);
-                      return seen.size() < 3;
-                    }));
+        CompletableFuture.runAsync(() ->
+            client.follow(
+                0,
+                event -> {
+                  seen.add(event.subject());
+                  firstSeen.complete(null);
+                  return seen.size() < 3;
+                }));
     firstSeen.get(20, TimeUnit.SECONDS);
     while (agent.followers() == 0) {
       Thread.onSpinWait();

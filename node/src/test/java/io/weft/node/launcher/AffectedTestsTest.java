@@ -51,7 +51,8 @@ final class AffectedTestsTest {
     for (String source : List.of("dns/Zone", "policy/Rule", "table/Table")) {
       checkout.write(MAIN + source + ".java", "class " + source);
     }
-    checkout.write("core/src/test/java/CoreContract.java", "abstract class CoreContract {\n" + SLOW);
+    checkout.write(
+        "core/src/test/java/CoreContract.java", "abstract class CoreContract {\n" + SLOW);
     checkout.write("core/src/test/java/CoreTest.java", "class CoreTest extends CoreContract {");
     checkout.write("core/src/fixtures/java/Wire.java", "");
     checkout.write(ACCEPTANCE + "Rig.java", "new Wire(\"../testing/hosts\");");

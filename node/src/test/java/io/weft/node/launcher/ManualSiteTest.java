@@ -60,16 +60,14 @@ final class ManualSiteTest {
       }
       browser.screenshot("manual-search");
     }
-    assertSoftly(
-        softly ->
-            GUIDES_BY_TASK.forEach(
-                (task, guide) -> {
-                  List<String> pages = results.get(task);
-                  softly
-                      .assertThat(pages.stream().limit(3))
-                      .as(task)
-                      .contains(site + "/docs/" + guide + ".html");
-                  softly.assertThat(pages).as(task).noneMatch(page -> page.contains("CHANGELOG"));
-                }));
+    assertSoftly(softly ->
+        GUIDES_BY_TASK.forEach((task, guide) -> {
+          List<String> pages = results.get(task);
+          softly
+              .assertThat(pages.stream().limit(3))
+              .as(task)
+              .contains(site + "/docs/" + guide + ".html");
+          softly.assertThat(pages).as(task).noneMatch(page -> page.contains("CHANGELOG"));
+        }));
   }
 }

@@ -68,9 +68,8 @@ final class ContainerMetricsTest {
   private void updateThousand(int minute, IntToLongFunction retransmitted) {
     metrics.update(
         IntStream.range(0, 1_000)
-            .mapToObj(
-                i ->
-                    new ContainerStatsView("c" + i, "i" + i, 0, retransmitted.applyAsLong(i), 0, 0))
+            .mapToObj(i ->
+                new ContainerStatsView("c" + i, "i" + i, 0, retransmitted.applyAsLong(i), 0, 0))
             .toList(),
         Duration.ofMinutes(minute).toNanos());
   }

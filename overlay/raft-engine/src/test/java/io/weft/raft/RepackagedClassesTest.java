@@ -41,19 +41,18 @@ class RepackagedClassesTest {
     try (Stream<Path> files = Files.walk(classes.resolve("io/atomix"))) {
       files
           .filter(file -> file.toString().endsWith(".class"))
-          .forEach(
-              file -> {
-                try {
-                  for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
-                    if (entry instanceof ClassEntry type
-                        && !type.asInternalName().startsWith("java/")) {
-                      names.add(type.asInternalName());
-                    }
-                  }
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
+          .forEach(file -> {
+            try {
+              for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
+                if (entry instanceof ClassEntry type
+                    && !type.asInternalName().startsWith("java/")) {
+                  names.add(type.asInternalName());
                 }
-              });
+              }
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
     }
     return names;
   }

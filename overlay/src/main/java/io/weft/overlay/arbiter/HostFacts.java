@@ -91,11 +91,10 @@ public record HostFacts(
   String names(List<NodeId> hosts, Roster roster) {
     return ClusterProblems.names(
         hosts.stream()
-            .map(
-                id ->
-                    Optional.ofNullable(roster.hosts().get(id))
-                        .map(Roster.Entry::node)
-                        .orElse(active.getOrDefault(id, id.shortForm())))
+            .map(id ->
+                Optional.ofNullable(roster.hosts().get(id))
+                    .map(Roster.Entry::node)
+                    .orElse(active.getOrDefault(id, id.shortForm())))
             .toList());
   }
 

@@ -140,11 +140,10 @@ final class RecoveryElection {
     List<NodeId> holders = liveHolders(host, roster);
     boolean majorityLost =
         Stream.of(host.voters(), host.raftVoters())
-            .anyMatch(
-                voters ->
-                    !voters.isEmpty()
-                        && 2 * voters.stream().filter(roster.lost()::contains).count()
-                            >= voters.size());
+            .anyMatch(voters ->
+                !voters.isEmpty()
+                    && 2 * voters.stream().filter(roster.lost()::contains).count()
+                        >= voters.size());
     if ((majorityLost && holders.contains(host.id()))
         || roster.lost().containsAll(host.caKeyHolders())) {
       return BID_DELAY_NANOS;

@@ -33,14 +33,13 @@ final class BlockRules {
     for (Lease lease : subnet.leased()) {
       byHolder.computeIfAbsent(lease.holder(), any -> new ArrayList<>()).add(lease);
     }
-    byHolder.forEach(
-        (holder, leases) -> {
-          if (hosts.present(holder)) {
-            leaks(subnet, leases);
-          } else {
-            leases.forEach(this::orphan);
-          }
-        });
+    byHolder.forEach((holder, leases) -> {
+      if (hosts.present(holder)) {
+        leaks(subnet, leases);
+      } else {
+        leases.forEach(this::orphan);
+      }
+    });
     for (Lease lease : subnet.leasedAlone()) {
       if (!hosts.present(lease.holder())) {
         orphan(lease);

@@ -46,15 +46,14 @@ final class EndpointRules {
   void addresses(Subnet subnet, Predicate<Claim> isCheckable) {
     subnet
         .claims()
-        .forEach(
-            (address, claims) -> {
-              Lease lease = registry.leaseAt(subnet.network().id(), address).orElse(null);
-              if (claims.size() > 1) {
-                conflict(subnet, address, claims, lease);
-              } else if (isCheckable.test(claims.getFirst())) {
-                alone(subnet, address, claims.getFirst(), lease);
-              }
-            });
+        .forEach((address, claims) -> {
+          Lease lease = registry.leaseAt(subnet.network().id(), address).orElse(null);
+          if (claims.size() > 1) {
+            conflict(subnet, address, claims, lease);
+          } else if (isCheckable.test(claims.getFirst())) {
+            alone(subnet, address, claims.getFirst(), lease);
+          }
+        });
   }
 
   private static boolean holds(NodeId host, @Nullable Lease lease) {

@@ -129,11 +129,8 @@ final class Subnet {
   boolean hasSpare(Predicate<NodeId> present) {
     BigInteger unavailable =
         leases.stream()
-            .filter(
-                l ->
-                    l.state() != LeaseState.LEASED
-                        || !present.test(l.holder())
-                        || !hasRoom(l.block()))
+            .filter(l ->
+                l.state() != LeaseState.LEASED || !present.test(l.holder()) || !hasRoom(l.block()))
             .map(Lease::block)
             .map(block -> LocalAddresses.capacity(range, block))
             .reduce(BigInteger.ZERO, BigInteger::add);

@@ -95,11 +95,10 @@ public final class ConfigLoader {
     ConfigLoader saved = new ConfigLoader();
     saved.file(source.file(), source.text());
     errors.addAll(saved.errors);
-    settings.replaceAll(
-        (path, current) ->
-            current.origin() instanceof Origin.Default
-                ? saved.settings.getOrDefault(path, current)
-                : current);
+    settings.replaceAll((path, current) ->
+        current.origin() instanceof Origin.Default
+            ? saved.settings.getOrDefault(path, current)
+            : current);
   }
 
   private void file(String file, String text) {
@@ -176,19 +175,18 @@ public final class ConfigLoader {
   private void environment(SortedMap<String, String> environment) {
     SortedMap<String, ConfigKey> byVariable = new TreeMap<>();
     Schema.KEYS.forEach(k -> byVariable.put(k.variable(), k));
-    environment.forEach(
-        (name, value) -> {
-          ConfigKey key = byVariable.get(name);
-          if (key != null) {
-            set(key, key.itemsOf(value), new Origin.Variable(name));
-          } else if (inSection(name)) {
-            errors.add(
-                new ConfigError(
-                    new Origin.Variable(name),
-                    "",
-                    "does not match a known key" + Nearest.hint(name, byVariable.keySet())));
-          }
-        });
+    environment.forEach((name, value) -> {
+      ConfigKey key = byVariable.get(name);
+      if (key != null) {
+        set(key, key.itemsOf(value), new Origin.Variable(name));
+      } else if (inSection(name)) {
+        errors.add(
+            new ConfigError(
+                new Origin.Variable(name),
+                "",
+                "does not match a known key" + Nearest.hint(name, byVariable.keySet())));
+      }
+    });
   }
 
   /**
@@ -201,13 +199,12 @@ public final class ConfigLoader {
   }
 
   private void flags(SortedMap<String, String> flags) {
-    flags.forEach(
-        (path, value) -> {
-          Origin origin = new Origin.CommandLineFlag(path);
-          Schema.find(path)
-              .ifPresentOrElse(
-                  key -> set(key, key.itemsOf(value), origin), () -> unknown(path, origin));
-        });
+    flags.forEach((path, value) -> {
+      Origin origin = new Origin.CommandLineFlag(path);
+      Schema.find(path)
+          .ifPresentOrElse(
+              key -> set(key, key.itemsOf(value), origin), () -> unknown(path, origin));
+    });
   }
 
   /** Whether the configuration has a key or a section with this path. */

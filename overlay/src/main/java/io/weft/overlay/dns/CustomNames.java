@@ -42,12 +42,11 @@ public final class CustomNames {
     this.sets = sets;
     sets.forEach(this::add);
     new TreeMap<>(nodes)
-        .forEach(
-            (name, node) -> {
-              for (String suffix : List.of("." + network, "." + domain)) {
-                nodes.putIfAbsent(name + suffix, new Node(node.records(), suffix));
-              }
-            });
+        .forEach((name, node) -> {
+          for (String suffix : List.of("." + network, "." + domain)) {
+            nodes.putIfAbsent(name + suffix, new Node(node.records(), suffix));
+          }
+        });
     for (String name : nodes.keySet()) {
       for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
         parents.add(name.substring(dot + 1));

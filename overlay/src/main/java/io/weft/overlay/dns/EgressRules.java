@@ -39,21 +39,19 @@ public record EgressRules(
    */
   private static boolean opensNames(List<Policy.Rule> rules) {
     return rules.stream()
-            .anyMatch(
-                rule ->
-                    rule.peers().isEmpty()
-                        || rule.blocks().anyMatch(block -> block.cidr().length() == 0))
+            .anyMatch(rule ->
+                rule.peers().isEmpty()
+                    || rule.blocks().anyMatch(block -> block.cidr().length() == 0))
         || (rules.stream().noneMatch(Policy.Rule::hasDomains)
             && rules.stream().anyMatch(EgressRules::isForDns));
   }
 
   private static boolean isForDns(Policy.Rule rule) {
     return rule.ports().stream()
-            .anyMatch(
-                port ->
-                    port.protocol() != PortRange.Protocol.SCTP
-                        && port.first() <= DNS_PORT
-                        && DNS_PORT <= port.last())
+            .anyMatch(port ->
+                port.protocol() != PortRange.Protocol.SCTP
+                    && port.first() <= DNS_PORT
+                    && DNS_PORT <= port.last())
         && rule.peers().stream()
             .anyMatch(peer -> peer instanceof PolicyPeer.Addresses || isClusterDns(peer));
   }
@@ -143,9 +141,8 @@ public record EgressRules(
 
   public boolean reaches(InetAddress server, int port) {
     return opening(new PortRange(PortRange.Protocol.UDP, port, port))
-        .anyMatch(
-            rule ->
-                rule.peers().isEmpty()
-                    || rule.blocks().anyMatch(b -> b.contains(IpAddress.of(server))));
+        .anyMatch(rule ->
+            rule.peers().isEmpty()
+                || rule.blocks().anyMatch(b -> b.contains(IpAddress.of(server))));
   }
 }

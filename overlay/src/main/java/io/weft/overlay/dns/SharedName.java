@@ -15,12 +15,11 @@ public record SharedName(String name, String network, SortedSet<String> projects
     List<SharedName> found = new ArrayList<>();
     zone.index()
         .byName()
-        .forEach(
-            (name, endpoints) -> {
-              if (endpoints.size() > 1) {
-                collect(zone, name, "", found);
-              }
-            });
+        .forEach((name, endpoints) -> {
+          if (endpoints.size() > 1) {
+            collect(zone, name, "", found);
+          }
+        });
     return found;
   }
 

@@ -64,13 +64,12 @@ public final class Zone {
     return new Zone(
         wanted.stream()
             .sorted(Comparator.comparing(Network::name))
-            .map(
-                network ->
-                    new NetworkZone(
-                        network,
-                        Objects.requireNonNull(indexes.get(network.id())),
-                        Preferences.NONE,
-                        null))
+            .map(network ->
+                new NetworkZone(
+                    network,
+                    Objects.requireNonNull(indexes.get(network.id())),
+                    Preferences.NONE,
+                    null))
             .toList(),
         live);
   }
@@ -212,10 +211,8 @@ public final class Zone {
       return networks.stream()
           .filter(zone -> zone.contains(address))
           .findFirst()
-          .map(
-              zone ->
-                  zone.reverse(
-                      address, type, forHost ? Optional.empty() : order.networkOf(address)))
+          .map(zone ->
+              zone.reverse(address, type, forHost ? Optional.empty() : order.networkOf(address)))
           .orElseGet(() -> order.reverse(address, type));
     }
     // No alias can take over NAME.NETWORK.weft, so that one form is always unambiguous.

@@ -35,12 +35,11 @@ final class Census {
   void add(EndpointRecord endpoint) {
     Entry entry = new Entry(endpoint, PolicyLabels.inNetwork(network, endpoint.labels()));
     entries.add(entry);
-    entry.labels.forEach(
-        (key, value) ->
-            byLabel
-                .computeIfAbsent(key, _ -> new TreeMap<>())
-                .computeIfAbsent(value, _ -> new ArrayList<>())
-                .add(entry));
+    entry.labels.forEach((key, value) ->
+        byLabel
+            .computeIfAbsent(key, _ -> new TreeMap<>())
+            .computeIfAbsent(value, _ -> new ArrayList<>())
+            .add(entry));
   }
 
   List<EndpointRecord> matching(LabelSelector selector) {
@@ -123,12 +122,11 @@ final class Census {
     return Stream.concat(Stream.of(key), similarKey.stream())
         .flatMap(k -> Nearest.of(value, values(k).keySet()).map(v -> k + "=" + v).stream())
         .findFirst()
-        .or(
-            () ->
-                byLabel.keySet().stream()
-                    .filter(k -> !k.equals(PolicyLabels.NAMESPACE_NAME) && exists(k, value))
-                    .findFirst()
-                    .map(k -> k + "=" + value));
+        .or(() ->
+            byLabel.keySet().stream()
+                .filter(k -> !k.equals(PolicyLabels.NAMESPACE_NAME) && exists(k, value))
+                .findFirst()
+                .map(k -> k + "=" + value));
   }
 
   private Map<String, List<Entry>> values(String key) {
@@ -141,12 +139,11 @@ final class Census {
     return Stream.concat(
         selector.labels().entrySet().stream(),
         selector.expressions().stream()
-            .flatMap(
-                e ->
-                    switch (e.operator()) {
-                      case IN -> e.values().stream().map(value -> Map.entry(e.key(), value));
-                      case EXISTS -> Stream.of(Map.entry(e.key(), ""));
-                      case NOT_IN, DOES_NOT_EXIST -> Stream.empty();
-                    }));
+            .flatMap(e ->
+                switch (e.operator()) {
+                  case IN -> e.values().stream().map(value -> Map.entry(e.key(), value));
+                  case EXISTS -> Stream.of(Map.entry(e.key(), ""));
+                  case NOT_IN, DOES_NOT_EXIST -> Stream.empty();
+                }));
   }
 }

@@ -104,17 +104,16 @@ public final class Effects {
 
     policy
         .directions()
-        .forEach(
-            (direction, rules) -> {
-              String role = direction == PolicyDirection.INGRESS ? "from" : "to";
-              for (Policy.Rule rule : rules) {
-                for (PolicyPeer peer : rule.peers()) {
-                  if (peer instanceof PolicyPeer.Endpoints endpoints) {
-                    count(resource, role, peer, endpoints.selector(), "");
-                  }
-                }
+        .forEach((direction, rules) -> {
+          String role = direction == PolicyDirection.INGRESS ? "from" : "to";
+          for (Policy.Rule rule : rules) {
+            for (PolicyPeer peer : rule.peers()) {
+              if (peer instanceof PolicyPeer.Endpoints endpoints) {
+                count(resource, role, peer, endpoints.selector(), "");
               }
-            });
+            }
+          }
+        });
   }
 
   private void service(Resource.OfService service) {
@@ -135,20 +134,19 @@ public final class Effects {
             : ", so the backends without '%s' take its share".formatted(split.label());
     split
         .shares()
-        .forEach(
-            (value, share) -> {
-              SortedMap<String, String> labels = new TreeMap<>(spec.selector().labels());
-              // An expression, since the service's selector may name the same label.
-              var group =
-                  new LabelSelector.Expression(
-                      split.label(), LabelSelector.Operator.IN, List.of(value));
-              count(
-                  service,
-                  "split",
-                  split.label() + "=" + value,
-                  new LabelSelector(labels, List.of(group)),
-                  share == 0 || backends.isEmpty() ? "" : heirs);
-            });
+        .forEach((value, share) -> {
+          SortedMap<String, String> labels = new TreeMap<>(spec.selector().labels());
+          // An expression, since the service's selector may name the same label.
+          var group =
+              new LabelSelector.Expression(
+                  split.label(), LabelSelector.Operator.IN, List.of(value));
+          count(
+              service,
+              "split",
+              split.label() + "=" + value,
+              new LabelSelector(labels, List.of(group)),
+              share == 0 || backends.isEmpty() ? "" : heirs);
+        });
   }
 
   private void identity(Resource resource, WorkloadIdentity identity) {

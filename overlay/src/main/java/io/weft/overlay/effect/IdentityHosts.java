@@ -43,12 +43,11 @@ final class IdentityHosts {
     }
     return excluded.stream()
         .min(Comparator.naturalOrder())
-        .map(
-            first ->
-                excluded.size() == 1
-                    ? first + " gets no certificate, because the identity does not name its host"
-                    : "%s and %d more get no certificate, because the identity does not name their hosts"
-                        .formatted(first, excluded.size() - 1));
+        .map(first ->
+            excluded.size() == 1
+                ? first + " gets no certificate, because the identity does not name its host"
+                : "%s and %d more get no certificate, because the identity does not name their hosts"
+                    .formatted(first, excluded.size() - 1));
   }
 
   /** Pins the names as the registry would. It refuses a name that is unknown or ambiguous. */

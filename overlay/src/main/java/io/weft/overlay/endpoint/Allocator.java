@@ -349,10 +349,9 @@ final class Allocator {
   private List<IpAddress> preferred(Network network, Allocate request) {
     if (request.owner().runtime() != Owner.Kind.GATEWAY
         || table.all().stream()
-            .noneMatch(
-                e ->
-                    (e.owner().isEngine() || e.record().gateway() != null)
-                        && e.record().networkId().equals(network.id()))) {
+            .noneMatch(e ->
+                (e.owner().isEngine() || e.record().gateway() != null)
+                    && e.record().networkId().equals(network.id()))) {
       return table.claims().preferred(network, request);
     }
     List<IpAddress> claimed =
@@ -363,10 +362,9 @@ final class Allocator {
             .flatMap(
                 block -> Stream.of(block.last(), block.last().plus(-1)).filter(block::contains));
     return Stream.concat(network.subnets().stream().map(subnet -> subnet.base().plus(1)), ends)
-        .filter(
-            ip ->
-                network.subnets().stream()
-                    .anyMatch(s -> s.contains(ip) && !LocalAddresses.isNeverGiven(s, ip)))
+        .filter(ip ->
+            network.subnets().stream()
+                .anyMatch(s -> s.contains(ip) && !LocalAddresses.isNeverGiven(s, ip)))
         .filter(ip -> !claimed.contains(ip))
         .toList();
   }

@@ -153,10 +153,8 @@ final class Disclosure {
       labels.put(WeftLabels.PUBLISHED_PORTS, mapped);
     }
     Optional.ofNullable(overLimit.get(endpoint.record().id()))
-        .ifPresent(
-            policies ->
-                labels.put(
-                    WeftLabels.OVER_LIMIT,
-                    policies.length() > RecordLimits.MAX_TEXT ? "*" : policies));
+        .ifPresent(policies ->
+            labels.put(
+                WeftLabels.OVER_LIMIT, policies.length() > RecordLimits.MAX_TEXT ? "*" : policies));
   }
 }

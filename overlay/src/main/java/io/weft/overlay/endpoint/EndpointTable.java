@@ -155,14 +155,13 @@ final class EndpointTable {
 
   /** Derives the records again, and publishes those that have changed. */
   void disclose() {
-    published.forEach(
-        (id, endpoint) -> {
-          EndpointRecord record = disclosure.of(endpoint);
-          if (!record.equals(records.get(id))) {
-            records = records.with(id, record);
-            host.publish(record);
-          }
-        });
+    published.forEach((id, endpoint) -> {
+      EndpointRecord record = disclosure.of(endpoint);
+      if (!record.equals(records.get(id))) {
+        records = records.with(id, record);
+        host.publish(record);
+      }
+    });
   }
 
   List<LocalEndpoint> all() {

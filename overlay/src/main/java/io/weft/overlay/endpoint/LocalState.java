@@ -70,11 +70,10 @@ public record LocalState(
   public LocalState found(Collection<String> attached) {
     return with(
         byId.values().stream()
-            .map(
-                e ->
-                    e.record().gateway() != null || attached.contains(e.record().id())
-                        ? e
-                        : e.at(Stage.ALLOCATED))
+            .map(e ->
+                e.record().gateway() != null || attached.contains(e.record().id())
+                    ? e
+                    : e.at(Stage.ALLOCATED))
             .toList());
   }
 

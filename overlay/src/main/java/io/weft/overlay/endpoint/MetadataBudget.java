@@ -66,14 +66,11 @@ public final class MetadataBudget {
     addGroups(labels, full.labels(), share);
     List<Map.Entry<String, String>> optional =
         full.labels().entrySet().stream()
-            .filter(
-                l ->
-                    !labels.containsKey(l.getKey())
-                        && !LabelGroup.includes(l.getKey())
-                        && LabelLimits.LARGE.allows(l.getKey(), l.getValue())
-                        && !BOILERPLATE
-                            .matcher(l.getKey().replace(PolicyLabels.IMAGE, ""))
-                            .matches())
+            .filter(l ->
+                !labels.containsKey(l.getKey())
+                    && !LabelGroup.includes(l.getKey())
+                    && LabelLimits.LARGE.allows(l.getKey(), l.getValue())
+                    && !BOILERPLATE.matcher(l.getKey().replace(PolicyLabels.IMAGE, "")).matches())
             .sorted(
                 Comparator.comparing(
                         (Map.Entry<String, String> l) -> !l.getKey().startsWith(PolicyLabels.PORT))

@@ -55,12 +55,10 @@ public final class DiscoveryLabels {
     Map<String, String> carried = new TreeMap<>();
     TOOLS.stream()
         .filter(tool -> optsIn(tool, labels))
-        .forEach(
-            tool ->
-                tool.withContext(labels)
-                    .forEach(
-                        (key, value) ->
-                            carried.put(LabelGroup.SIDECARS.prefix() + name + "/" + key, value)));
+        .forEach(tool ->
+            tool.withContext(labels)
+                .forEach((key, value) ->
+                    carried.put(LabelGroup.SIDECARS.prefix() + name + "/" + key, value)));
     return carried;
   }
 
@@ -77,9 +75,8 @@ public final class DiscoveryLabels {
     Map<String, List<Labelled>> containers = new LinkedHashMap<>();
     all.stream()
         .filter(source -> optsIn(query.tool(), source.endpoint().labels()))
-        .forEach(
-            source ->
-                containers.computeIfAbsent(source.container(), _ -> new ArrayList<>()).add(source));
+        .forEach(source ->
+            containers.computeIfAbsent(source.container(), _ -> new ArrayList<>()).add(source));
     List<Labelled> selected = new ArrayList<>();
     for (List<Labelled> attached : containers.values()) {
       List<Labelled> chosen =
@@ -115,36 +112,27 @@ public final class DiscoveryLabels {
     Map<String, SortedMap<String, String>> byName = new TreeMap<>();
     carrier
         .read(LabelGroup.SIDECARS)
-        .forEach(
-            (key, value) -> {
-              String[] parts = key.split("/", 2);
-              if (parts.length == 2
-                  && carrier.host().grant().scope().allowsEndpointLabel(parts[1], value)) {
-                byName.computeIfAbsent(parts[0], _ -> new TreeMap<>()).put(parts[1], value);
-              }
-            });
+        .forEach((key, value) -> {
+          String[] parts = key.split("/", 2);
+          if (parts.length == 2
+              && carrier.host().grant().scope().allowsEndpointLabel(parts[1], value)) {
+            byName.computeIfAbsent(parts[0], _ -> new TreeMap<>()).put(parts[1], value);
+          }
+        });
     EndpointRecord e = carrier.endpoint();
     List<Labelled> sidecars = new ArrayList<>();
-    byName.forEach(
-        (name, labels) -> {
-          find(e.labels(), NETWORK).ifPresent(network -> labels.put(NETWORK, network));
-          labels.compute(WeftLabels.STATE, (key, _) -> e.labels().get(key));
-          String admitted = carrier.host().grant().scope().matchesName(name) ? name : "";
-          sidecars.add(
-              new Labelled(
-                  carrier.host(),
-                  carrier.network(),
-                  new EndpointRecord(
-                      e.id(),
-                      admitted,
-                      e.networkId(),
-                      e.vni(),
-                      e.ips(),
-                      e.mac(),
-                      labels,
-                      e.fence()),
-                  carrier.live()));
-        });
+    byName.forEach((name, labels) -> {
+      find(e.labels(), NETWORK).ifPresent(network -> labels.put(NETWORK, network));
+      labels.compute(WeftLabels.STATE, (key, _) -> e.labels().get(key));
+      String admitted = carrier.host().grant().scope().matchesName(name) ? name : "";
+      sidecars.add(
+          new Labelled(
+              carrier.host(),
+              carrier.network(),
+              new EndpointRecord(
+                  e.id(), admitted, e.networkId(), e.vni(), e.ips(), e.mac(), labels, e.fence()),
+              carrier.live()));
+    });
     return sidecars;
   }
 }

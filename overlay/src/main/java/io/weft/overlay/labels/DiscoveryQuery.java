@@ -42,14 +42,13 @@ public record DiscoveryQuery(
             ? List.of("network", "exclusive", "defaultRule", "allowEmptyServices", "constraints")
             : List.of("network", "exclusive");
     Map<String, String> given = new TreeMap<>();
-    parameters.forEach(
-        (key, values) -> {
-          if (!known.contains(key) || values.size() != 1) {
-            throw new IllegalArgumentException(
-                "use only these parameters, once each: " + String.join(", ", known));
-          }
-          given.put(key, values.getFirst());
-        });
+    parameters.forEach((key, values) -> {
+      if (!known.contains(key) || values.size() != 1) {
+        throw new IllegalArgumentException(
+            "use only these parameters, once each: " + String.join(", ", known));
+      }
+      given.put(key, values.getFirst());
+    });
     String networks = given.get("network");
     if (networks != null && !networks.matches("[a-z0-9_.,-]+")) {
       throw new IllegalArgumentException("use network=NAME[,NAME...]");

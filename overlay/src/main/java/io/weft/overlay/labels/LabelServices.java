@@ -141,23 +141,20 @@ public final class LabelServices {
     }
     // A failed host's labels must not block the replacements of its containers.
     definitions.values().removeIf(group -> group.stream().noneMatch(Labelled::live));
-    definitions.forEach(
-        (wanted, group) -> {
-          if (!matches(current, wanted)) {
-            Optional<Labelled> rival =
-                definitions.entrySet().stream()
-                    .filter(other -> !other.getKey().equals(wanted))
-                    .map(other -> other.getValue().getFirst())
-                    .findFirst();
-            rival
-                .map(
-                    other ->
-                        "%s defines service '%s' differently, or on another network"
-                            .formatted(other, name))
-                .or(() -> obstacle(current, wanted))
-                .ifPresentOrElse(cause -> reject(group, cause), () -> accept(wanted));
-          }
-        });
+    definitions.forEach((wanted, group) -> {
+      if (!matches(current, wanted)) {
+        Optional<Labelled> rival =
+            definitions.entrySet().stream()
+                .filter(other -> !other.getKey().equals(wanted))
+                .map(other -> other.getValue().getFirst())
+                .findFirst();
+        rival
+            .map(other ->
+                "%s defines service '%s' differently, or on another network".formatted(other, name))
+            .or(() -> obstacle(current, wanted))
+            .ifPresentOrElse(cause -> reject(group, cause), () -> accept(wanted));
+      }
+    });
   }
 
   /** Each container counts once: on the service's network, or else on the most shared one. */
@@ -188,10 +185,8 @@ public final class LabelServices {
         .filter(
             other -> !other.getKey().equals(wanted.name()) && other.getValue().sharesHostPort(spec))
         .findFirst()
-        .map(
-            other ->
-                "service '%s' already publishes that port; choose another"
-                    .formatted(other.getKey()));
+        .map(other ->
+            "service '%s' already publishes that port; choose another".formatted(other.getKey()));
   }
 
   private void accept(CreateService wanted) {

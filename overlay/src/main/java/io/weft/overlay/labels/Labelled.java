@@ -59,9 +59,8 @@ public record Labelled(Host host, Network network, EndpointRecord endpoint, bool
   static List<Labelled> oncePerContainer(List<Labelled> endpoints) {
     Map<String, String> networks = new TreeMap<>();
     return endpoints.stream()
-        .filter(
-            e ->
-                networks.computeIfAbsent(e.container(), _ -> e.network.id()).equals(e.network.id()))
+        .filter(e ->
+            networks.computeIfAbsent(e.container(), _ -> e.network.id()).equals(e.network.id()))
         .toList();
   }
 

@@ -31,9 +31,8 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
       try {
         Map<String, String> settings = source.read(LabelGroup.PROMETHEUS);
         if (Literals.bool(settings.getOrDefault("scrape", "false"))
-                .orElseThrow(
-                    () ->
-                        new IllegalArgumentException("prometheus.io/scrape must be true or false"))
+                .orElseThrow(() ->
+                    new IllegalArgumentException("prometheus.io/scrape must be true or false"))
             && !WeftLabels.isDraining(source.endpoint().labels())) {
           groups.add(group(source, settings, redact));
         }
@@ -54,12 +53,11 @@ public record PrometheusTargets(List<Group> groups, List<Labelled.Rejection> rej
     source
         .endpoint()
         .labels()
-        .forEach(
-            (key, value) -> {
-              if (PublicLabels.includes(key)) {
-                labels.put(META + "label_" + key.replaceAll("\\W", "_"), redact.apply(key, value));
-              }
-            });
+        .forEach((key, value) -> {
+          if (PublicLabels.includes(key)) {
+            labels.put(META + "label_" + key.replaceAll("\\W", "_"), redact.apply(key, value));
+          }
+        });
     setting(settings, "path", "/[!-~&&[^?#]]*", "a path such as /metrics, without a query")
         .ifPresent(path -> labels.put("__metrics_path__", path));
     setting(settings, "scheme", "https?", "http or https")

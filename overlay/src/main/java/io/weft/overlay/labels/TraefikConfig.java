@@ -68,12 +68,11 @@ public final class TraefikConfig {
     Optional<TraefikContainer> rival =
         admins.stream().filter(other -> !other.agrees(name, first)).findFirst();
     if (rival.isPresent()) {
-      admins.forEach(
-          admin ->
-              reject(
-                  admin,
-                  "%s is left out, because %s and %s define it differently"
-                      .formatted(name, first.source, rival.get().source)));
+      admins.forEach(admin ->
+          reject(
+              admin,
+              "%s is left out, because %s and %s define it differently"
+                  .formatted(name, first.source, rival.get().source)));
       return;
     }
     List<TraefikContainer> members = new ArrayList<>(admins);
@@ -86,10 +85,8 @@ public final class TraefikConfig {
         reject(other, "changing " + name + " needs the admin role");
       } else if (name.isService()
           && admins.stream()
-              .noneMatch(
-                  admin ->
-                      admin.admitsWorkers
-                          && admin.source.network().equals(other.source.network()))) {
+              .noneMatch(admin ->
+                  admin.admitsWorkers && admin.source.network().equals(other.source.network()))) {
         reject(
             other,
             "%s admits no workers on this network; set traefik.weft.workers=true on an admin's replica"
@@ -139,12 +136,11 @@ public final class TraefikConfig {
     var hosts = owners.stream().map(c -> c.source.host().id()).collect(Collectors.toSet());
     List<TraefikContainer> own =
         all.stream()
-            .filter(
-                c ->
-                    hosts.contains(c.source.host().id())
-                        || (named && !c.implicit.contains(service))
-                        || (c.source.isOnWorker()
-                            && c.names().stream().noneMatch(TraefikName::isRouter)))
+            .filter(c ->
+                hosts.contains(c.source.host().id())
+                    || (named && !c.implicit.contains(service))
+                    || (c.source.isOnWorker()
+                        && c.names().stream().noneMatch(TraefikName::isRouter)))
             .sorted(Comparator.comparing(c -> c.source.isOnWorker()))
             .toList();
     if (own.size() < all.size()) {

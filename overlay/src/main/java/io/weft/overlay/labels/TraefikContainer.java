@@ -181,17 +181,15 @@ final class TraefikContainer {
   private Map<String, Object> meaning(TraefikName name) {
     Map<String, Object> meaning = new TreeMap<>();
     shared(name)
-        .forEach(
-            (path, value) -> {
-              TraefikOptions.Option option =
-                  TraefikOptions.find(name, path).orElseThrow().getValue();
-              if (!option.isDefault(value)) {
-                meaning.put(path, option.type().meaning(value));
-              }
-              for (int dot = path.indexOf('.'); dot > 0; dot = path.indexOf('.', dot + 1)) {
-                meaning.put(path.substring(0, dot), Map.of());
-              }
-            });
+        .forEach((path, value) -> {
+          TraefikOptions.Option option = TraefikOptions.find(name, path).orElseThrow().getValue();
+          if (!option.isDefault(value)) {
+            meaning.put(path, option.type().meaning(value));
+          }
+          for (int dot = path.indexOf('.'); dot > 0; dot = path.indexOf('.', dot + 1)) {
+            meaning.put(path.substring(0, dot), Map.of());
+          }
+        });
     meaning.keySet().removeAll(Set.of(BALANCER, BALANCER + ".responseforwarding")); // always on
     return meaning;
   }

@@ -21,11 +21,10 @@ public record TraefikDefaultRule(String template) {
   String apply(String name, String container) {
     return ACTION
         .matcher(template)
-        .replaceAll(
-            action -> {
-              String value = action.group(2) == null ? name : container;
-              return Matcher.quoteReplacement(action.group(1) == null ? value : normalize(value));
-            });
+        .replaceAll(action -> {
+          String value = action.group(2) == null ? name : container;
+          return Matcher.quoteReplacement(action.group(1) == null ? value : normalize(value));
+        });
   }
 
   static String normalize(String name) {

@@ -80,26 +80,24 @@ final class TraefikDocument {
   /** Maps, lists and values, to be written as JSON. */
   Object tree() {
     Map<String, Map<String, Map<String, Object>>> tree = new TreeMap<>();
-    objects.forEach(
-        (name, options) ->
-            tree.computeIfAbsent(name.protocol(), _ -> new TreeMap<>())
-                .computeIfAbsent(name.kind(), _ -> new TreeMap<>())
-                .put(name.name(), nest(options)));
+    objects.forEach((name, options) ->
+        tree.computeIfAbsent(name.protocol(), _ -> new TreeMap<>())
+            .computeIfAbsent(name.kind(), _ -> new TreeMap<>())
+            .put(name.name(), nest(options)));
     return tree;
   }
 
   private static Object nest(SortedMap<String, Object> paths) {
     SortedMap<String, Object> tree = new TreeMap<>();
     Map<String, SortedMap<String, Object>> children = new TreeMap<>();
-    paths.forEach(
-        (path, value) -> {
-          String[] parts = path.split("\\.|(?=\\[)", 2);
-          if (parts.length == 1) {
-            tree.put(path, value);
-          } else {
-            children.computeIfAbsent(parts[0], _ -> new TreeMap<>()).put(parts[1], value);
-          }
-        });
+    paths.forEach((path, value) -> {
+      String[] parts = path.split("\\.|(?=\\[)", 2);
+      if (parts.length == 1) {
+        tree.put(path, value);
+      } else {
+        children.computeIfAbsent(parts[0], _ -> new TreeMap<>()).put(parts[1], value);
+      }
+    });
     children.forEach((key, below) -> tree.put(key, nest(below)));
     return !tree.isEmpty() && tree.keySet().stream().allMatch(key -> key.startsWith("["))
         ? List.copyOf(tree.values())

@@ -50,14 +50,13 @@ final class TraefikLabels {
         throw new IllegalArgumentException(key + " must start with lowercase 'traefik.'");
       }
     }
-    labels.forEach(
-        (key, value) -> {
-          if (!DECODED.matcher(key).matches()) {
-            ignored.add("traefik." + key);
-          } else if (!SETTING.matcher(key).matches()) {
-            add(key, value);
-          }
-        });
+    labels.forEach((key, value) -> {
+      if (!DECODED.matcher(key).matches()) {
+        ignored.add("traefik." + key);
+      } else if (!SETTING.matcher(key).matches()) {
+        add(key, value);
+      }
+    });
   }
 
   boolean flag(String key) {
@@ -103,9 +102,8 @@ final class TraefikLabels {
   private void set(TraefikName name, String path, Object value) {
     Map<String, Object> options = objects.computeIfAbsent(name, _ -> new TreeMap<>());
     if (options.entrySet().stream()
-        .anyMatch(
-            section ->
-                section.getValue().equals(false) && path.startsWith(section.getKey() + "."))) {
+        .anyMatch(section ->
+            section.getValue().equals(false) && path.startsWith(section.getKey() + "."))) {
       ignored.add(name + "." + path);
     } else {
       options.put(path, value);

@@ -158,10 +158,8 @@ public final class TraefikOptions {
     boolean plugin = key.matches("http\\.middlewares\\.\\*\\.plugin\\.[^.\\[]+(\\..+)?");
     int name = (plugin ? path.indexOf('.') : path.lastIndexOf('.')) + 1;
     return Optional.ofNullable(plugin ? PLUGIN : ALL.get(key.replaceFirst("\\.[^.\\[]+$", ".*")))
-        .map(
-            option ->
-                Map.entry(
-                    path.substring(0, name).toLowerCase(Locale.ROOT) + path.substring(name),
-                    option));
+        .map(option ->
+            Map.entry(
+                path.substring(0, name).toLowerCase(Locale.ROOT) + path.substring(name), option));
   }
 }

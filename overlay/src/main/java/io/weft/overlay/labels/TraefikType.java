@@ -77,10 +77,9 @@ public enum TraefikType {
     long nanos =
         TERM.matcher(duration)
             .results()
-            .map(
-                term ->
-                    new BigDecimal(term.group(1))
-                        .multiply(BigDecimal.valueOf(unitNanos(term.group(2)))))
+            .map(term ->
+                new BigDecimal(term.group(1))
+                    .multiply(BigDecimal.valueOf(unitNanos(term.group(2)))))
             .reduce(BigDecimal.ZERO, BigDecimal::add)
             .toBigInteger()
             .longValueExact();

@@ -82,14 +82,9 @@ public record Inventory(
   private static List<DeclaredRoute> advertised(Network network, Host host, GatewayRole role) {
     return role.routes().stream()
         .filter(route -> !route.isDeclared())
-        .map(
-            route ->
-                new DeclaredRoute(
-                    network.name(),
-                    route.subnet(),
-                    host.name(),
-                    route.metric(),
-                    route.masquerade()))
+        .map(route ->
+            new DeclaredRoute(
+                network.name(), route.subnet(), host.name(), route.metric(), route.masquerade()))
         .toList();
   }
 

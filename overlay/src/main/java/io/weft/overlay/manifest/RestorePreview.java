@@ -90,11 +90,10 @@ public record RestorePreview(List<Difference> differences, List<String> opens, L
       }
       after.rules(direction).stream()
           .filter(rule -> same == null || !same.rules(direction).contains(rule))
-          .forEach(
-              rule ->
-                  effects.add(
-                      "allows %s with %s (ports: %s)"
-                          .formatted(name, rule.peersText(), rule.portsText())));
+          .forEach(rule ->
+              effects.add(
+                  "allows %s with %s (ports: %s)"
+                      .formatted(name, rule.peersText(), rule.portsText())));
     }
     return Optional.of(String.join("; ", effects)).filter(text -> !text.isEmpty());
   }
@@ -134,28 +133,25 @@ public record RestorePreview(List<Difference> differences, List<String> opens, L
   private void addLosses(RegistryView present, RegistryView backup, RegistryView restored) {
     present.networks().stream()
         .filter(network -> restored.networkById(network.id()).isEmpty())
-        .forEach(
-            network ->
-                notes.add(
-                    "network %s (%s) is removed; any containers on it keep running, but no new one can join"
-                        .formatted(network.name(), network.subnet())));
+        .forEach(network ->
+            notes.add(
+                "network %s (%s) is removed; any containers on it keep running, but no new one can join"
+                    .formatted(network.name(), network.subnet())));
     Set<String> services =
         restored.services().stream().map(Service::name).collect(Collectors.toSet());
     backup.services().stream()
         .filter(service -> !services.contains(service.name()))
-        .forEach(
-            service ->
-                notes.add(
-                    "service %s is not restored, because its address or port is taken"
-                        .formatted(service.name())));
+        .forEach(service ->
+            notes.add(
+                "service %s is not restored, because its address or port is taken"
+                    .formatted(service.name())));
     if (!Restoration.isForeign(restored, backup)) {
       restored.hosts().stream()
           .filter(host -> restored.isAdmin(host.id()) && !backup.isAdmin(host.id()))
-          .forEach(
-              host ->
-                  notes.add(
-                      "host %s became an admin after the backup, and stays one"
-                          .formatted(host.name())));
+          .forEach(host ->
+              notes.add(
+                  "host %s became an admin after the backup, and stays one"
+                      .formatted(host.name())));
     }
     if (!backup.voterPolicy().pinned().isEmpty() && restored.voterPolicy().pinned().isEmpty()) {
       notes.add(

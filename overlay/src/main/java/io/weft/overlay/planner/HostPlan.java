@@ -73,12 +73,11 @@ final class HostPlan {
     tunnels.rivalsOf(peer).forEach(rival -> remember.accept(rival.id()));
     peers.compute(id, (_, _) -> peer);
     tunnels.replace(input, old, peer);
-    before.forEach(
-        (host, route) -> {
-          if (!Objects.equals(route.orElse(null), route(host))) {
-            rerouted.accept(host);
-          }
-        });
+    before.forEach((host, route) -> {
+      if (!Objects.equals(route.orElse(null), route(host))) {
+        rerouted.accept(host);
+      }
+    });
   }
 
   /** The route to a host; null if its endpoints are excluded from the plan. */

@@ -136,23 +136,22 @@ public final class Planner {
     local.values().removeIf(Map::isEmpty);
     networks.keySet().retainAll(local.keySet());
     Map<Integer, String> vnis = new TreeMap<>();
-    local.forEach(
-        (id, own) -> {
-          Optional<Network> known = registry.networkById(id);
-          int vni = known.isPresent() ? known.get().vni() : own.values().iterator().next().vni();
-          boolean ours =
-              vnis.computeIfAbsent(vni, v -> registry.networkByVni(v).map(Network::id).orElse(id))
-                  .equals(id);
-          if (known.isEmpty()) {
-            findings.add(new Finding.UnknownNetwork(id, vni, ours));
-          }
-          LocalNetwork network = new LocalNetwork(id, vni, known);
-          NetworkPlan existing = networks.get(id);
-          if (!ours) {
-            networks.remove(id);
-          } else if (existing == null || !existing.network().equals(network)) {
-            networks.put(id, new NetworkPlan(network, hosts, endpoints, this::netnsOf));
-          }
-        });
+    local.forEach((id, own) -> {
+      Optional<Network> known = registry.networkById(id);
+      int vni = known.isPresent() ? known.get().vni() : own.values().iterator().next().vni();
+      boolean ours =
+          vnis.computeIfAbsent(vni, v -> registry.networkByVni(v).map(Network::id).orElse(id))
+              .equals(id);
+      if (known.isEmpty()) {
+        findings.add(new Finding.UnknownNetwork(id, vni, ours));
+      }
+      LocalNetwork network = new LocalNetwork(id, vni, known);
+      NetworkPlan existing = networks.get(id);
+      if (!ours) {
+        networks.remove(id);
+      } else if (existing == null || !existing.network().equals(network)) {
+        networks.put(id, new NetworkPlan(network, hosts, endpoints, this::netnsOf));
+      }
+    });
   }
 }

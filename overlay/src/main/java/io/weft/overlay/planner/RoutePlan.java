@@ -61,28 +61,27 @@ final class RoutePlan {
 
   DesiredRouting plan(Network network, HostPlan hosts, Map<InetAddress, PlacedEndpoint> holders) {
     Map<IpPrefix, Candidate> best = new TreeMap<>();
-    advertisers.forEach(
-        (placed, role) -> {
-          HostPlan.HostRoute host = hosts.route(placed.host());
-          boolean local = placed.host().equals(hosts.input().self());
-          for (InetAddress via : placed.endpoint().ips()) {
-            if (host == null || !placed.equals(holders.get(via))) {
-              continue;
-            }
-            for (Advertisement route : role.routes()) {
-              if (route.subnet().isIpv6() == IpAddress.of(via).isIpv6()) {
-                best.merge(
-                    route.subnet(),
-                    new Candidate(
-                        route,
-                        via,
-                        host.present() && !hosts.input().unreachable().contains(placed.host()),
-                        local),
-                    BinaryOperator.minBy(BEST_FIRST));
-              }
-            }
+    advertisers.forEach((placed, role) -> {
+      HostPlan.HostRoute host = hosts.route(placed.host());
+      boolean local = placed.host().equals(hosts.input().self());
+      for (InetAddress via : placed.endpoint().ips()) {
+        if (host == null || !placed.equals(holders.get(via))) {
+          continue;
+        }
+        for (Advertisement route : role.routes()) {
+          if (route.subnet().isIpv6() == IpAddress.of(via).isIpv6()) {
+            best.merge(
+                route.subnet(),
+                new Candidate(
+                    route,
+                    via,
+                    host.present() && !hosts.input().unreachable().contains(placed.host()),
+                    local),
+                BinaryOperator.minBy(BEST_FIRST));
           }
-        });
+        }
+      }
+    });
     // A network may have been created after the advertisement; its traffic must stay encrypted.
     Predicate<IpPrefix> isNetwork =
         subnet ->

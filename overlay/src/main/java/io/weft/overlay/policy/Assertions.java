@@ -151,30 +151,25 @@ public final class Assertions {
     Stream<PolicyPath> paths =
         outgoing
             ? endpoints(from.getFirst(), "0")
-                .flatMap(
-                    source ->
-                        peers(to, source, PolicyDirection.EGRESS)
-                            .map(peer -> evaluator.path(source, peer)))
+                .flatMap(source ->
+                    peers(to, source, PolicyDirection.EGRESS)
+                        .map(peer -> evaluator.path(source, peer)))
             : endpoints(to.getFirst(), "0")
-                .flatMap(
-                    target ->
-                        peers(from, target, PolicyDirection.INGRESS)
-                            .map(peer -> evaluator.path(peer, target)));
+                .flatMap(target ->
+                    peers(from, target, PolicyDirection.INGRESS)
+                        .map(peer -> evaluator.path(peer, target)));
     Ports allow = Ports.of(test.allow());
     Ports deny = Ports.of(test.deny());
     return paths
-        .flatMap(
-            path -> {
-              // A test is about the rules, and holds whether or not a port is published today.
-              PolicyPath rules = path.rulesOnly();
-              Ports open = rules.ports();
-              return Stream.concat(
-                      allow.without(open).ranges().stream(),
-                      deny.intersection(open).ranges().stream())
-                  .filter(
-                      wrong -> counts.test(List.of(network, test, path.from(), path.to(), wrong)))
-                  .map(wrong -> describe(rules, wrong));
-            })
+        .flatMap(path -> {
+          // A test is about the rules, and holds whether or not a port is published today.
+          PolicyPath rules = path.rulesOnly();
+          Ports open = rules.ports();
+          return Stream.concat(
+                  allow.without(open).ranges().stream(), deny.intersection(open).ranges().stream())
+              .filter(wrong -> counts.test(List.of(network, test, path.from(), path.to(), wrong)))
+              .map(wrong -> describe(rules, wrong));
+        })
         .findFirst();
   }
 
@@ -192,27 +187,24 @@ public final class Assertions {
   private Stream<Party> peers(List<PolicyPeer> end, Party subject, PolicyDirection direction) {
     EndpointRecord endpoint = Objects.requireNonNull(subject.endpoint());
     return end.stream()
-        .flatMap(
-            peer ->
-                switch (peer) {
-                  case PolicyPeer.Endpoints _ ->
-                      endpoints(peer, "1")
-                          .filter(
-                              other ->
-                                  other.address().isIpv6() == subject.address().isIpv6()
-                                      && !endpoint.equals(other.endpoint()));
-                  case PolicyPeer.OwnHost _ ->
-                      Stream.of(evaluator.placement().hostOf(endpoint, subject.address().isIpv6()));
-                  case PolicyPeer.Domain(DomainPeer domain) ->
-                      Stream.of(Party.named(domain.pattern()));
-                  case PolicyPeer.Addresses(IpBlock block) -> {
-                    List<OutsideAddresses.Part> parts =
-                        OutsideAddresses.of(evaluator, endpoint, direction, block.cidr());
-                    yield parts.isEmpty()
-                        ? Stream.of(new Party(block.cidr().base(), null))
-                        : parts.stream().map(OutsideAddresses.Part::sample);
-                  }
-                });
+        .flatMap(peer ->
+            switch (peer) {
+              case PolicyPeer.Endpoints _ ->
+                  endpoints(peer, "1")
+                      .filter(other ->
+                          other.address().isIpv6() == subject.address().isIpv6()
+                              && !endpoint.equals(other.endpoint()));
+              case PolicyPeer.OwnHost _ ->
+                  Stream.of(evaluator.placement().hostOf(endpoint, subject.address().isIpv6()));
+              case PolicyPeer.Domain(DomainPeer domain) -> Stream.of(Party.named(domain.pattern()));
+              case PolicyPeer.Addresses(IpBlock block) -> {
+                List<OutsideAddresses.Part> parts =
+                    OutsideAddresses.of(evaluator, endpoint, direction, block.cidr());
+                yield parts.isEmpty()
+                    ? Stream.of(new Party(block.cidr().base(), null))
+                    : parts.stream().map(OutsideAddresses.Part::sample);
+              }
+            });
   }
 
   private Stream<Party> endpoints(PolicyPeer end, String digit) {

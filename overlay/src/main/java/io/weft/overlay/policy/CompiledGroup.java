@@ -25,21 +25,19 @@ record CompiledGroup(
   @Override
   public List<FilterPolicy> compile() {
     List<FilterPolicy> compiled = new ArrayList<>();
-    policies.forEach(
-        (name, stored) -> {
-          Policy policy = stored.policy();
-          policy
-              .directions()
-              .forEach(
-                  (direction, rules) ->
-                      compiled.add(
-                          new FilterPolicy(
-                              name,
-                              id,
-                              direction,
-                              rules(direction, rules),
-                              policy.reject() && direction == PolicyDirection.EGRESS)));
-        });
+    policies.forEach((name, stored) -> {
+      Policy policy = stored.policy();
+      policy
+          .directions()
+          .forEach((direction, rules) ->
+              compiled.add(
+                  new FilterPolicy(
+                      name,
+                      id,
+                      direction,
+                      rules(direction, rules),
+                      policy.reject() && direction == PolicyDirection.EGRESS)));
+    });
     return compiled;
   }
 

@@ -176,15 +176,14 @@ public final class Isolation {
         .filter(grant -> onPort.test(grant) && lists(grant, peer))
         .findFirst()
         .map(this::allowedBy)
-        .orElseGet(
-            () ->
-                new Verdict.Decision(
-                    false,
-                    policyNames(),
-                    0,
-                    "%s is isolated by %s, and no %s rule matches"
-                        .formatted(subject, describe(), direction),
-                    caveat != null ? caveat : cause(peer, onPort)));
+        .orElseGet(() ->
+            new Verdict.Decision(
+                false,
+                policyNames(),
+                0,
+                "%s is isolated by %s, and no %s rule matches"
+                    .formatted(subject, describe(), direction),
+                caveat != null ? caveat : cause(peer, onPort)));
   }
 
   /** Whether the resolver refuses the lookup of an {@link Party#unresolved} name. */

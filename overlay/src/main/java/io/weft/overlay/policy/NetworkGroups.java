@@ -111,11 +111,10 @@ final class NetworkGroups {
   Stream<String> selectedWithoutNamespace() {
     return withoutNamespace.stream()
         .map(id -> Objects.requireNonNull(ports.get(id)))
-        .filter(
-            port ->
-                port.identity().groups().stream()
-                    .map(PortPolicies::selectorOf)
-                    .anyMatch(catalog::containsKey))
+        .filter(port ->
+            port.identity().groups().stream()
+                .map(PortPolicies::selectorOf)
+                .anyMatch(catalog::containsKey))
         .map(port -> port.port().deviceName());
   }
 

@@ -132,9 +132,8 @@ public final class Placement {
   /** The other endpoints of the same container. */
   public List<EndpointRecord> siblings(EndpointRecord endpoint) {
     return place(endpoint).stream()
-        .flatMap(
-            place ->
-                place.containers().getOrDefault(place.kind() + endpoint.name(), List.of()).stream())
+        .flatMap(place ->
+            place.containers().getOrDefault(place.kind() + endpoint.name(), List.of()).stream())
         .filter(other -> !other.id().equals(endpoint.id()))
         .toList();
   }
@@ -162,16 +161,15 @@ public final class Placement {
     return gatewayOf(endpoint)
         .flatMap(gateway -> Party.of(gateway, ipv6))
         .map(gateway -> gateway.as(Party.Role.HOST))
-        .orElseGet(
-            () ->
-                new Party(
-                        subnets(endpoint).stream()
-                            .filter(subnet -> subnet.isIpv6() == ipv6)
-                            .map(IpPrefix::base)
-                            .findFirst()
-                            .orElse(ipv6 ? IpAddress.of(RouterAddresses.LINK_LOCAL) : UNSPECIFIED),
-                        null)
-                    .as(Party.Role.HIDDEN_HOST));
+        .orElseGet(() ->
+            new Party(
+                    subnets(endpoint).stream()
+                        .filter(subnet -> subnet.isIpv6() == ipv6)
+                        .map(IpPrefix::base)
+                        .findFirst()
+                        .orElse(ipv6 ? IpAddress.of(RouterAddresses.LINK_LOCAL) : UNSPECIFIED),
+                    null)
+                .as(Party.Role.HIDDEN_HOST));
   }
 
   /**
@@ -217,11 +215,10 @@ public final class Placement {
     return Stream.concat(
             Stream.of(to),
             Stream.concat(own.stream(), inOtherNetworks)
-                .filter(
-                    ip ->
-                        ip.isIpv6() == to.address().isIpv6()
-                            && !ip.toInetAddress().isLoopbackAddress()
-                            && hasRoute(endpoint, ip))
+                .filter(ip ->
+                    ip.isIpv6() == to.address().isIpv6()
+                        && !ip.toInetAddress().isLoopbackAddress()
+                        && hasRoute(endpoint, ip))
                 .map(ip -> new Party(ip, null).as(Party.Role.HOST)))
         .toList();
   }
@@ -231,13 +228,12 @@ public final class Placement {
     return from.role() == Party.Role.PEER
         ? List.of(seenBy(endpoint, from))
         : calledBy(endpoint, from).stream()
-            .map(
-                each ->
-                    place(endpoint)
-                            .filter(place -> place.site().hidden().contains(each.address()))
-                            .isPresent()
-                        ? from
-                        : each)
+            .map(each ->
+                place(endpoint)
+                        .filter(place -> place.site().hidden().contains(each.address()))
+                        .isPresent()
+                    ? from
+                    : each)
             .toList();
   }
 

@@ -69,14 +69,11 @@ public record PolicyPath(Party from, Party to, List<Filter> filters) {
         from,
         to,
         filters.stream()
-            .filter(
-                filter ->
-                    filter instanceof Rules
-                        || filters.stream()
-                            .noneMatch(
-                                other ->
-                                    other instanceof Rules
-                                        && other.direction() == filter.direction()))
+            .filter(filter ->
+                filter instanceof Rules
+                    || filters.stream()
+                        .noneMatch(other ->
+                            other instanceof Rules && other.direction() == filter.direction()))
             .toList());
   }
 
@@ -103,11 +100,10 @@ public record PolicyPath(Party from, Party to, List<Filter> filters) {
         .filter(filter -> filter.direction() == direction)
         .map(filter -> filter.decide(port))
         .reduce((first, next) -> first.allowed() && !next.allowed() ? next : first)
-        .orElseGet(
-            () ->
-                Verdict.Decision.open(
-                    subject.domain() != null
-                        ? subject.name() + " is not an endpoint, so it counts as an outside domain"
-                        : "no policy selects " + subject.name() + " for " + direction));
+        .orElseGet(() ->
+            Verdict.Decision.open(
+                subject.domain() != null
+                    ? subject.name() + " is not an endpoint, so it counts as an outside domain"
+                    : "no policy selects " + subject.name() + " for " + direction));
   }
 }

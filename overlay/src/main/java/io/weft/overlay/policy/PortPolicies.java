@@ -75,20 +75,18 @@ final class PortPolicies {
   /** Only for the endpoints that are isolated anyway. */
   private Stream<FilterPolicy> hostPolicies() {
     return forHost.entrySet().stream()
-        .filter(
-            entry ->
-                Objects.requireNonNull(ports.get(entry.getKey())).identity().groups().stream()
-                    .flatMap(group -> compiled.getOrDefault(group, List.of()).stream())
-                    .anyMatch(policy -> policy.direction() == PolicyDirection.INGRESS))
-        .map(
-            entry ->
-                new FilterPolicy(
-                    LOOPBACK + entry.getKey(),
-                    LOOPBACK + entry.getKey(),
-                    PolicyDirection.INGRESS,
-                    List.of(
-                        new FilterPolicy.Rule(
-                            List.of(FilterNetwork.HOST), List.of(), entry.getValue(), List.of()))));
+        .filter(entry ->
+            Objects.requireNonNull(ports.get(entry.getKey())).identity().groups().stream()
+                .flatMap(group -> compiled.getOrDefault(group, List.of()).stream())
+                .anyMatch(policy -> policy.direction() == PolicyDirection.INGRESS))
+        .map(entry ->
+            new FilterPolicy(
+                LOOPBACK + entry.getKey(),
+                LOOPBACK + entry.getKey(),
+                PolicyDirection.INGRESS,
+                List.of(
+                    new FilterPolicy.Rule(
+                        List.of(FilterNetwork.HOST), List.of(), entry.getValue(), List.of()))));
   }
 
   static String selectorOf(String group) {

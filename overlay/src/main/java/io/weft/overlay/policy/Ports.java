@@ -65,12 +65,11 @@ public record Ports(ImmutableRangeSet<Integer> numbers) {
   public List<PortRange> ranges() {
     return numbers.asRanges().stream()
         .filter(range -> range.lowerEndpoint() < UNNAMED)
-        .map(
-            range ->
-                new PortRange(
-                    PROTOCOLS.get(range.lowerEndpoint() / SPAN),
-                    range.lowerEndpoint() % SPAN,
-                    (range.upperEndpoint() - 1) % SPAN))
+        .map(range ->
+            new PortRange(
+                PROTOCOLS.get(range.lowerEndpoint() / SPAN),
+                range.lowerEndpoint() % SPAN,
+                (range.upperEndpoint() - 1) % SPAN))
         .toList();
   }
 

@@ -82,10 +82,9 @@ public final class PublishedAccess {
   public static List<String> policiesAdmitting(
       Isolation ingress, Party backend, @Nullable PortRange port) {
     return ingress.grants().stream()
-        .filter(
-            grant ->
-                grant.rule().blocks().findAny().isPresent()
-                    && grant.ports(backend.namedPorts()).contains(port))
+        .filter(grant ->
+            grant.rule().blocks().findAny().isPresent()
+                && grant.ports(backend.namedPorts()).contains(port))
         .map(grant -> grant.policy().name())
         .limit(1)
         .toList();
@@ -100,11 +99,10 @@ public final class PublishedAccess {
     return services.stream()
         .filter(service -> service.isBalanced() && service.network().equals(network))
         .map(Service::balancing)
-        .flatMap(
-            spec ->
-                spec.ports().stream()
-                    .filter(port -> !port.published().isEmpty())
-                    .map(port -> new Target(spec.selector(), port, spec.preserveClient())))
+        .flatMap(spec ->
+            spec.ports().stream()
+                .filter(port -> !port.published().isEmpty())
+                .map(port -> new Target(spec.selector(), port, spec.preserveClient())))
         .distinct()
         .toList();
   }

@@ -77,16 +77,13 @@ public final class Reach {
   private void group(List<EndpointRecord> endpoints) {
     List<IpBlock> blocks =
         endpoints.stream()
-            .flatMap(
-                e ->
-                    Stream.of(PolicyDirection.values())
-                        .flatMap(d -> evaluator.inside(e, d).grants().stream()))
+            .flatMap(e ->
+                Stream.of(PolicyDirection.values())
+                    .flatMap(d -> evaluator.inside(e, d).grants().stream()))
             .flatMap(grant -> grant.rule().blocks())
             .distinct()
-            .filter(
-                block ->
-                    placement.subnets(endpoints.getFirst()).stream()
-                        .anyMatch(block.cidr()::overlaps))
+            .filter(block ->
+                placement.subnets(endpoints.getFirst()).stream().anyMatch(block.cidr()::overlaps))
             .toList();
     Map<List<Object>, List<EndpointRecord>> alike = new LinkedHashMap<>();
     for (EndpointRecord endpoint : endpoints) {
@@ -109,29 +106,26 @@ public final class Reach {
                 Collectors.groupingBy(
                     members -> workload(members.getFirst()), Collectors.counting()));
     alike.values().stream()
-        .map(
-            members ->
-                Map.entry(
-                    namesakes.getOrDefault(workload(members.getFirst()), 0L) == 1
-                        ? workload(members.getFirst())
-                        : distinct(members),
-                    members))
+        .map(members ->
+            Map.entry(
+                namesakes.getOrDefault(workload(members.getFirst()), 0L) == 1
+                    ? workload(members.getFirst())
+                    : distinct(members),
+                members))
         .sorted(Map.Entry.comparingByKey())
-        .forEach(
-            entry ->
-                groups.add(
-                    new Group(
-                        groups.size(),
-                        Peers.of(Kind.ENDPOINTS, entry.getKey()),
-                        entry.getValue(),
-                        Stream.of(false, true)
-                            .map(
-                                ipv6 ->
-                                    entry.getValue().stream()
-                                        .limit(2)
-                                        .flatMap(e -> Party.of(e, ipv6).stream())
-                                        .toList())
-                            .toList())));
+        .forEach(entry ->
+            groups.add(
+                new Group(
+                    groups.size(),
+                    Peers.of(Kind.ENDPOINTS, entry.getKey()),
+                    entry.getValue(),
+                    Stream.of(false, true)
+                        .map(ipv6 ->
+                            entry.getValue().stream()
+                                .limit(2)
+                                .flatMap(e -> Party.of(e, ipv6).stream())
+                                .toList())
+                        .toList())));
   }
 
   private static Map<String, String> essential(EndpointRecord endpoint) {
@@ -215,14 +209,13 @@ public final class Reach {
       if (from.index() != to.index() || to.members().size() > 1) {
         // Within a group, two different replicas stand for the ends.
         List<Ports> ports =
-            byFamily(
-                ipv6 -> {
-                  List<Party> a = from.parties().get(ipv6 ? 1 : 0);
-                  List<Party> b = to.parties().get(ipv6 ? 1 : 0);
-                  return a.isEmpty() || b.isEmpty()
-                      ? null
-                      : evaluator.path(a.getFirst(), b.getLast()).ports();
-                });
+            byFamily(ipv6 -> {
+              List<Party> a = from.parties().get(ipv6 ? 1 : 0);
+              List<Party> b = to.parties().get(ipv6 ? 1 : 0);
+              return a.isEmpty() || b.isEmpty()
+                  ? null
+                  : evaluator.path(a.getFirst(), b.getLast()).ports();
+            });
         byPorts.computeIfAbsent(ports, _ -> new BitSet()).set(from.index());
       }
     }
@@ -288,11 +281,10 @@ public final class Reach {
   }
 
   private List<Ports> withHost(EndpointRecord endpoint, Function<Party, PolicyPath> path) {
-    return byFamily(
-        ipv6 ->
-            ipv6 && Party.of(endpoint, true).isEmpty()
-                ? null
-                : path.apply(placement.hostOf(endpoint, ipv6)).ports());
+    return byFamily(ipv6 ->
+        ipv6 && Party.of(endpoint, true).isEmpty()
+            ? null
+            : path.apply(placement.hostOf(endpoint, ipv6)).ports());
   }
 
   @FunctionalInterface

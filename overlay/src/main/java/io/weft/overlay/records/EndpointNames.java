@@ -14,11 +14,9 @@ public final class EndpointNames {
   public static List<EndpointRecord> find(List<EndpointRecord> all, String text) {
     List<EndpointRecord> named =
         all.stream()
-            .filter(
-                e ->
-                    e.name().equals(text)
-                        || e.ips().stream()
-                            .anyMatch(ip -> IpAddress.of(ip).toString().equals(text)))
+            .filter(e ->
+                e.name().equals(text)
+                    || e.ips().stream().anyMatch(ip -> IpAddress.of(ip).toString().equals(text)))
             .toList();
     return named.isEmpty() ? all.stream().filter(e -> hasId(e, text)).toList() : named;
   }
@@ -42,8 +40,7 @@ public final class EndpointNames {
   public static boolean isShadowed(EndpointRecord endpoint, List<EndpointRecord> own) {
     return !own.contains(endpoint)
         && own.stream()
-            .anyMatch(
-                e ->
-                    e.name().equals(endpoint.name()) && e.networkId().equals(endpoint.networkId()));
+            .anyMatch(e ->
+                e.name().equals(endpoint.name()) && e.networkId().equals(endpoint.networkId()));
   }
 }

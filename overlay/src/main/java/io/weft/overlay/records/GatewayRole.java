@@ -80,25 +80,23 @@ public record GatewayRole(
   public GatewayRole reaching(List<IpPrefix> hostRoutes) {
     return withRoutes(
         routes.stream()
-            .map(
-                r ->
-                    new Advertisement(
-                        r.subnet(),
-                        r.metric(),
-                        r.masquerade(),
-                        r.sinceMillis(),
-                        hostRoutes.stream().anyMatch(r.subnet()::overlaps)))
+            .map(r ->
+                new Advertisement(
+                    r.subnet(),
+                    r.metric(),
+                    r.masquerade(),
+                    r.sinceMillis(),
+                    hostRoutes.stream().anyMatch(r.subnet()::overlaps)))
             .toList());
   }
 
   /** Whether a masqueraded subnet overlaps one that is not. */
   public boolean mixesMasquerade() {
     return routes.stream()
-        .anyMatch(
-            a ->
-                routes.stream()
-                    .anyMatch(
-                        b -> a.masquerade() != b.masquerade() && a.subnet().overlaps(b.subnet())));
+        .anyMatch(a ->
+            routes.stream()
+                .anyMatch(
+                    b -> a.masquerade() != b.masquerade() && a.subnet().overlaps(b.subnet())));
   }
 
   public GatewayRole exportingTo(int table) {
@@ -133,14 +131,13 @@ public record GatewayRole(
         proto.getPublishes(),
         proto.getRoutesList().stream()
             .limit(MAX_ROUTES)
-            .map(
-                r ->
-                    new Advertisement(
-                        IpPrefix.parseSubnet(r.getSubnet()),
-                        r.getMetric(),
-                        r.getMasquerade(),
-                        r.getSinceMillis(),
-                        r.getDirect()))
+            .map(r ->
+                new Advertisement(
+                    IpPrefix.parseSubnet(r.getSubnet()),
+                    r.getMetric(),
+                    r.getMasquerade(),
+                    r.getSinceMillis(),
+                    r.getDirect()))
             .toList(),
         proto.getExportTable(),
         proto.getDocker());

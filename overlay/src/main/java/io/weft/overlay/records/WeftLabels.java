@@ -108,11 +108,9 @@ public final class WeftLabels {
     // Compose stamps its project and service into the images that it builds, but not this hash.
     boolean composed = own.test(COMPOSE + "config-hash");
     SortedMap<String, String> labels = new TreeMap<>();
-    merged.forEach(
-        (key, value) ->
-            labels.put(
-                own.test(key) || (composed && key.startsWith(COMPOSE)) ? key : fromImage(key),
-                value));
+    merged.forEach((key, value) ->
+        labels.put(
+            own.test(key) || (composed && key.startsWith(COMPOSE)) ? key : fromImage(key), value));
     labels.keySet().removeAll(DERIVED);
     return labels;
   }

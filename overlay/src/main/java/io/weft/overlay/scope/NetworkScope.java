@@ -35,11 +35,10 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
         network,
         registry.leasesOf(network.id(), host.id()).stream().map(Lease::block).toList(),
         host.approvals().stream()
-            .flatMap(
-                a ->
-                    a instanceof Approval.Route route && route.network().equals(network.name())
-                        ? Stream.of(route.subnet())
-                        : Stream.empty())
+            .flatMap(a ->
+                a instanceof Approval.Route route && route.network().equals(network.name())
+                    ? Stream.of(route.subnet())
+                    : Stream.empty())
             .toList());
   }
 
@@ -124,9 +123,8 @@ public record NetworkScope(Network network, List<IpPrefix> blocks, List<IpPrefix
   private Stream<IpPrefix> approvedSources() {
     List<IpPrefix> holes = Stream.concat(subnets(), RESERVED.stream()).toList();
     return approved.stream()
-        .flatMap(
-            own ->
-                subnets().anyMatch(s -> s.contains(own)) ? Stream.of(own) : subtract(own, holes));
+        .flatMap(own ->
+            subnets().anyMatch(s -> s.contains(own)) ? Stream.of(own) : subtract(own, holes));
   }
 
   private Stream<IpPrefix> subnets() {

@@ -62,10 +62,9 @@ public record WorkerScope(
     SortedMap<String, String> labels = new TreeMap<>(e.labels());
     labels
         .entrySet()
-        .removeIf(
-            label ->
-                !WeftLabels.DERIVED.contains(label.getKey())
-                    && !limits.allowsEndpointLabel(label.getKey(), label.getValue()));
+        .removeIf(label ->
+            !WeftLabels.DERIVED.contains(label.getKey())
+                && !limits.allowsEndpointLabel(label.getKey(), label.getValue()));
     if (network.unapprovedNodeAddresses(e).findAny().isPresent()) {
       labels.remove(NetworkScope.NODE_ADDRESSES_LABEL);
     }
@@ -143,17 +142,16 @@ public record WorkerScope(
   /** The frames that it may send into these networks, given its admitted endpoints. */
   public FrameScope frames(Collection<EndpointRecord> admitted, Set<String> networkIds) {
     SortedMap<Integer, FrameScope.Sources> sources = new TreeMap<>();
-    networks.forEach(
-        (id, own) -> {
-          if (networkIds.contains(id)) {
-            List<MacAddress> macs =
-                admitted.stream()
-                    .filter(e -> e.networkId().equals(id))
-                    .map(EndpointRecord::mac)
-                    .toList();
-            sources.put(own.network().vni(), new FrameScope.Sources(macs, own.sources()));
-          }
-        });
+    networks.forEach((id, own) -> {
+      if (networkIds.contains(id)) {
+        List<MacAddress> macs =
+            admitted.stream()
+                .filter(e -> e.networkId().equals(id))
+                .map(EndpointRecord::mac)
+                .toList();
+        sources.put(own.network().vni(), new FrameScope.Sources(macs, own.sources()));
+      }
+    });
     return new FrameScope(sources);
   }
 }

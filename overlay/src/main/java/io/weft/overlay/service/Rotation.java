@@ -103,16 +103,15 @@ public final class Rotation {
     Map<String, Group> groups = new LinkedHashMap<>();
     split
         .shares()
-        .forEach(
-            (value, share) -> {
-              List<Backend> own = usable.stream().filter(b -> b.group(spec).equals(value)).toList();
-              Group group =
-                  own.isEmpty() ? new Group("", share, unlabelled) : new Group(value, share, own);
-              if (share > 0 && !group.backends.isEmpty()) {
-                groups.merge(
-                    group.value, group, (a, b) -> new Group("", a.share + b.share, unlabelled));
-              }
-            });
+        .forEach((value, share) -> {
+          List<Backend> own = usable.stream().filter(b -> b.group(spec).equals(value)).toList();
+          Group group =
+              own.isEmpty() ? new Group("", share, unlabelled) : new Group(value, share, own);
+          if (share > 0 && !group.backends.isEmpty()) {
+            groups.merge(
+                group.value, group, (a, b) -> new Group("", a.share + b.share, unlabelled));
+          }
+        });
     return List.copyOf(groups.values());
   }
 
@@ -171,11 +170,10 @@ public final class Rotation {
             port.published().stream().filter(host -> publish.test(host.port())).toList();
         List<Frontend.Group> targets =
             IntStream.range(0, groups.size())
-                .mapToObj(
-                    i ->
-                        new Frontend.Group(
-                            slots.get(i).stream().map(target).toList(),
-                            catchUp(groups.get(i).backends(), steady, target)))
+                .mapToObj(i ->
+                    new Frontend.Group(
+                        slots.get(i).stream().map(target).toList(),
+                        catchUp(groups.get(i).backends(), steady, target)))
                 .toList();
         frontends.add(
             new Frontend(

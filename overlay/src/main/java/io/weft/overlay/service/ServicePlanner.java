@@ -164,10 +164,9 @@ public final class ServicePlanner {
     List<PublishedAccess.Target> targets = new ArrayList<>();
     for (ServiceSpec spec : services) {
       spec.ports().stream()
-          .filter(
-              port ->
-                  !network.routers().isEmpty()
-                      || (spec.preserveClient() && !port.published().isEmpty()))
+          .filter(port ->
+              !network.routers().isEmpty()
+                  || (spec.preserveClient() && !port.published().isEmpty()))
           .forEach(port -> targets.add(new PublishedAccess.Target(spec.selector(), port, true)));
     }
     if (targets.isEmpty()) {
@@ -194,11 +193,10 @@ public final class ServicePlanner {
     Map<InetAddress, MacAddress> remote = new LinkedHashMap<>();
     entries
         .filter(e -> e.gateway() != null && !network.local().containsKey(e.id()))
-        .forEach(
-            e ->
-                e.ips().stream()
-                    .filter(ip -> !(ip instanceof Inet6Address))
-                    .forEach(ip -> remote.put(ip, e.mac())));
+        .forEach(e ->
+            e.ips().stream()
+                .filter(ip -> !(ip instanceof Inet6Address))
+                .forEach(ip -> remote.put(ip, e.mac())));
     return Optional.of(
         new ReturnPaths(
             backends,

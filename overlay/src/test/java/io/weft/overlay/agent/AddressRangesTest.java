@@ -100,11 +100,10 @@ class AddressRangesTest {
     AddressRanges ranges = create("10.9.8.0/29", "fd00:9::800/125");
     List<IpAddress> given = new ArrayList<>();
     IntStream.rangeClosed(1, HOSTS)
-        .forEach(
-            host ->
-                world.attached(host, "blue").record().ips().stream()
-                    .map(IpAddress::of)
-                    .forEach(given::add));
+        .forEach(host ->
+            world.attached(host, "blue").record().ips().stream()
+                .map(IpAddress::of)
+                .forEach(given::add));
     for (String name : List.of("a", "b", "c", "d")) {
       Answer<CommandResult.Answer> answer = new Answer<>();
       var spec =

@@ -44,10 +44,9 @@ class DepartureTest {
 
   private boolean knownAs(int number, MemberState state) {
     return world.live().stream()
-        .allMatch(
-            h ->
-                h.core().members().stream()
-                    .anyMatch(m -> m.id().equals(world.get(number).id) && m.state() == state));
+        .allMatch(h ->
+            h.core().members().stream()
+                .anyMatch(m -> m.id().equals(world.get(number).id) && m.state() == state));
   }
 
   @Test
@@ -132,10 +131,9 @@ class DepartureTest {
         () ->
             world.voters().size() == 3
                 && world.live().stream()
-                    .allMatch(
-                        h ->
-                            h.core().engine().voterIds().size() == 3
-                                && !h.core().engine().voterIds().contains(world.get(leaving).id)));
+                    .allMatch(h ->
+                        h.core().engine().voterIds().size() == 3
+                            && !h.core().engine().voterIds().contains(world.get(leaving).id)));
     world.submit(world.live().getFirst().number, CreateNetwork.named("blue"));
   }
 

@@ -132,23 +132,20 @@ class ForgedMembershipTest {
   private static List<MemberItem> invented(int count) {
     return IntStream.range(0, count)
         .mapToObj(i -> new NodeId("%016x".formatted(i).repeat(4)))
-        .map(
-            id ->
-                new MemberItem(id, id.hex().substring(60), NOWHERE, MemberState.ALIVE, 0, 1, null))
+        .map(id ->
+            new MemberItem(id, id.hex().substring(60), NOWHERE, MemberState.ALIVE, 0, 1, null))
         .toList();
   }
 
   private boolean allAgreeOn(SimHost host) {
     Member self = host.core().self();
     return world.live().stream()
-        .allMatch(
-            peer ->
-                peer.core().members().stream()
-                    .anyMatch(
-                        m ->
-                            m.id().equals(host.id)
-                                && m.state() == MemberState.ALIVE
-                                && m.generation() == self.generation()));
+        .allMatch(peer ->
+            peer.core().members().stream()
+                .anyMatch(m ->
+                    m.id().equals(host.id)
+                        && m.state() == MemberState.ALIVE
+                        && m.generation() == self.generation()));
   }
 
   @ParameterizedTest
@@ -253,16 +250,15 @@ class ForgedMembershipTest {
       List<MemberItem> claims =
           dead.stream()
               .map(this::seen)
-              .map(
-                  m ->
-                      new MemberItem(
-                          m.id(),
-                          m.name(),
-                          m.address(),
-                          MemberState.ALIVE,
-                          m.incarnation() + 1,
-                          m.generation(),
-                          null))
+              .map(m ->
+                  new MemberItem(
+                      m.id(),
+                      m.name(),
+                      m.address(),
+                      MemberState.ALIVE,
+                      m.incarnation() + 1,
+                      m.generation(),
+                      null))
               .toList();
       tellLeader(claims);
       world.run(200);

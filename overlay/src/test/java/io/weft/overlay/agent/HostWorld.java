@@ -161,10 +161,9 @@ final class HostWorld {
 
   private boolean allPresent(int number) {
     return live().stream()
-        .allMatch(
-            h ->
-                h.core().members().stream()
-                    .anyMatch(m -> m.id().equals(get(number).id) && m.present()));
+        .allMatch(h ->
+            h.core().members().stream()
+                .anyMatch(m -> m.id().equals(get(number).id) && m.present()));
   }
 
   /** Starts a host with what a join brought it. */
@@ -184,12 +183,11 @@ final class HostWorld {
       host.savedKeys = KeyringFile.decode(reply.getKeyring().toByteArray());
       reply
           .getSeedList()
-          .forEach(
-              s ->
-                  host.peers.add(
-                      new KnownPeer(
-                          PeerAddress.of(s.getIp().toByteArray(), s.getPort()),
-                          NodeId.ofBytes(s.getNode().toByteArray()))));
+          .forEach(s ->
+              host.peers.add(
+                  new KnownPeer(
+                      PeerAddress.of(s.getIp().toByteArray(), s.getPort()),
+                      NodeId.ofBytes(s.getNode().toByteArray()))));
       host.start();
       return host;
     } catch (GeneralSecurityException e) {
@@ -301,12 +299,11 @@ final class HostWorld {
   /** The live hosts whose engines are voters. */
   List<Integer> voters() {
     return live().stream()
-        .filter(
-            h ->
-                switch (h.core().engine().role()) {
-                  case LEADER, FOLLOWER -> true;
-                  case STOPPED, JOINING, CANDIDATE -> false;
-                })
+        .filter(h ->
+            switch (h.core().engine().role()) {
+              case LEADER, FOLLOWER -> true;
+              case STOPPED, JOINING, CANDIDATE -> false;
+            })
         .map(h -> h.number)
         .toList();
   }

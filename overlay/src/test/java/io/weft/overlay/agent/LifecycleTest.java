@@ -87,16 +87,15 @@ class LifecycleTest {
 
   private Answer<LocalEndpoint> allocate(Owner owner, Families families, @Nullable String ip) {
     String id = world.order("blue").id();
-    return step(
-        r ->
-            new Allocate(
-                owner,
-                id,
-                "blue",
-                families,
-                ip == null ? null : IpAddress.parse(ip),
-                Metadata.anonymous(id),
-                r));
+    return step(r ->
+        new Allocate(
+            owner,
+            id,
+            "blue",
+            families,
+            ip == null ? null : IpAddress.parse(ip),
+            Metadata.anonymous(id),
+            r));
   }
 
   private Answer<LocalEndpoint> create() {
@@ -133,10 +132,9 @@ class LifecycleTest {
     Network blue = host.registry().network("blue").orElseThrow();
     LocalEndpoint gateway =
         granted(
-            step(
-                r ->
-                    new EndpointRequest.SetGateway(
-                        world.order("blue").id(), blue, role -> role.withDocker(true), r)));
+            step(r ->
+                new EndpointRequest.SetGateway(
+                    world.order("blue").id(), blue, role -> role.withDocker(true), r)));
     assertThat(gateway.record().ips().getFirst().getHostAddress()).isEqualTo("10.9.0.255");
     granted(
         this.<LocalEndpoint>step(
@@ -163,10 +161,9 @@ class LifecycleTest {
     Network blue = host.registry().network("blue").orElseThrow();
     LocalEndpoint gateway =
         granted(
-            step(
-                r ->
-                    new EndpointRequest.SetGateway(
-                        world.order("blue").id(), blue, role -> role.withDocker(true), r)));
+            step(r ->
+                new EndpointRequest.SetGateway(
+                    world.order("blue").id(), blue, role -> role.withDocker(true), r)));
     granted(
         this.<LocalEndpoint>step(
             r -> new EndpointRequest.UseGateway(CONTAINER, true, NatFamilies.ALL, List.of(), r)));

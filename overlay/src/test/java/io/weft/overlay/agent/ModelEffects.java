@@ -92,10 +92,8 @@ final class ModelEffects implements HostEffects {
           case EngineTask.RemoveVoter t -> host.engine().remove(t.voter());
           case EngineTask.EnterEra t -> host.engine().enter(t.recoveryEpoch());
         };
-    done.whenComplete(
-        (nothing, error) ->
-            host.putIn(
-                life, new HostInput.EngineTaskEnded(task, error == null ? null : cause(error))));
+    done.whenComplete((nothing, error) ->
+        host.putIn(life, new HostInput.EngineTaskEnded(task, error == null ? null : cause(error))));
   }
 
   private static String cause(Throwable error) {
@@ -134,13 +132,12 @@ final class ModelEffects implements HostEffects {
   public void engineSubmit(long requestId, byte[] command) {
     host.engine()
         .submit(command)
-        .whenComplete(
-            (result, error) ->
-                host.putIn(
-                    life,
-                    error == null
-                        ? new HostInput.Submitted(requestId, result)
-                        : new HostInput.SubmitFailed(requestId, cause(error))));
+        .whenComplete((result, error) ->
+            host.putIn(
+                life,
+                error == null
+                    ? new HostInput.Submitted(requestId, result)
+                    : new HostInput.SubmitFailed(requestId, cause(error))));
   }
 
   @Override

@@ -96,10 +96,8 @@ final class ModelNetwork {
 
   private @Nullable SimHost at(PeerAddress address) {
     return hosts.values().stream()
-        .filter(
-            h ->
-                h.isRunning()
-                    && ((!h.hidden && h.address.equals(address)) || address.equals(h.nat)))
+        .filter(h ->
+            h.isRunning() && ((!h.hidden && h.address.equals(address)) || address.equals(h.nat)))
         .findFirst()
         .orElse(null);
   }

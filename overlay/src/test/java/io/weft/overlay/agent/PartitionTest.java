@@ -107,10 +107,9 @@ class PartitionTest {
         () ->
             world.live().stream()
                 .filter(h -> h != leader)
-                .allMatch(
-                    h ->
-                        h.core().engine().voterIds().size() == 3
-                            && !h.core().engine().voterIds().contains(leader.id)));
+                .allMatch(h ->
+                    h.core().engine().voterIds().size() == 3
+                        && !h.core().engine().voterIds().contains(leader.id)));
     world.submit(other.number, CreateNetwork.named("green"));
   }
 
@@ -188,9 +187,8 @@ class PartitionTest {
         "all are alive to each other",
         () ->
             world.live().stream()
-                .allMatch(
-                    h ->
-                        h.core().members().stream().allMatch(m -> m.state() == MemberState.ALIVE)));
+                .allMatch(h ->
+                    h.core().members().stream().allMatch(m -> m.state() == MemberState.ALIVE)));
     world.submit(3, CreateNetwork.named("blue"));
   }
 

@@ -83,10 +83,9 @@ final class SilentHostTest {
   private boolean othersSee(SimHost victim, MemberState state) {
     return world.live().stream()
         .filter(host -> host != victim)
-        .allMatch(
-            host ->
-                host.core().members().stream()
-                    .anyMatch(member -> member.id().equals(victim.id) && member.state() == state));
+        .allMatch(host ->
+            host.core().members().stream()
+                .anyMatch(member -> member.id().equals(victim.id) && member.state() == state));
   }
 
   private void run(long duration) {

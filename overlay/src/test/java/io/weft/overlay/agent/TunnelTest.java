@@ -44,11 +44,8 @@ class TunnelTest {
 
   private static boolean keyed(SimHost host, SimHost peer) {
     return tunnels(host).stream()
-        .anyMatch(
-            t ->
-                t.peer().equals(peer.address.ip())
-                    && t.outbound() != null
-                    && !t.inbound().isEmpty());
+        .anyMatch(t ->
+            t.peer().equals(peer.address.ip()) && t.outbound() != null && !t.inbound().isEmpty());
   }
 
   private void bothKeyed() {

@@ -74,13 +74,12 @@ class UserEventsTest {
     for (int number = 1; number <= 3; number++) {
       assertThat(userEvents(world.get(number)))
           .singleElement()
-          .satisfies(
-              e -> {
-                assertThat(e.name()).isEqualTo("deploy");
-                assertThat(e.payload()).hasSize(100);
-                assertThat(e.from()).isEqualTo(world.get(1).id);
-                assertThat(e.ltime()).isEqualTo(1);
-              });
+          .satisfies(e -> {
+            assertThat(e.name()).isEqualTo("deploy");
+            assertThat(e.payload()).hasSize(100);
+            assertThat(e.from()).isEqualTo(world.get(1).id);
+            assertThat(e.ltime()).isEqualTo(1);
+          });
     }
     assertThat(world.get(2).planVersion).isEqualTo(plans);
   }

@@ -94,11 +94,10 @@ class AddressCheckPropertyTest {
     cluster.run(new RegisterHost(Cluster.host(NEWCOMER), "newcomer"));
     return cluster.registry.networks().stream()
         .map(Network::name)
-        .filter(
-            name ->
-                cluster.run(new LeaseBlock(name, Cluster.host(NEWCOMER), List.of(), false))
-                        instanceof CommandResult.Refused refused
-                    && refused.code() == RefusalCode.EXHAUSTED)
+        .filter(name ->
+            cluster.run(new LeaseBlock(name, Cluster.host(NEWCOMER), List.of(), false))
+                    instanceof CommandResult.Refused refused
+                && refused.code() == RefusalCode.EXHAUSTED)
         .toList();
   }
 }

@@ -206,12 +206,12 @@ class ConfigLoaderTest {
         .isEqualTo(
             config(
                 """
-   underlayMtu: 9000B
-   relay: {enabled: false}
-   docker: {enabled: false}
-   log: {level: warn}
-   gossip: {tombstone: 135m, probeInterval: 2500ms}
-   """));
+                underlayMtu: 9000B
+                relay: {enabled: false}
+                docker: {enabled: false}
+                log: {level: warn}
+                gossip: {tombstone: 135m, probeInterval: 2500ms}
+                """));
   }
 
   @Test

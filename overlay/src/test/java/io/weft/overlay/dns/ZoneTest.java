@@ -182,13 +182,12 @@ final class ZoneTest {
   void srvTargetsIdentifySingleReplicas() {
     assertThat(records(zone, "_http._tcp.web", SRV))
         .hasSize(2)
-        .allSatisfy(
-            record -> {
-              ZoneRecord.Srv srv = (ZoneRecord.Srv) record;
-              assertThat(srv.port()).isEqualTo(80);
-              assertThat(records(zone, srv.target(), A))
-                  .containsExactly(new ZoneRecord.Address(srv.addresses().getFirst()));
-            });
+        .allSatisfy(record -> {
+          ZoneRecord.Srv srv = (ZoneRecord.Srv) record;
+          assertThat(srv.port()).isEqualTo(80);
+          assertThat(records(zone, srv.target(), A))
+              .containsExactly(new ZoneRecord.Address(srv.addresses().getFirst()));
+        });
     assertThat(records(zone, "_9000._udp.db.blue.weft", SRV)).hasSize(1);
     assertThat(zone.lookup("_80._udp.db", SRV)).isEqualTo(NXDOMAIN);
     assertThat(records(zone, "db", SRV)).hasSize(64);

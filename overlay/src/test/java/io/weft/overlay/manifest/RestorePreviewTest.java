@@ -58,12 +58,12 @@ class RestorePreviewTest {
       delimiter = '|',
       textBlock =
           """
-      ''                                                                      | is no longer enforced
-      {name: p, network: a, select: {app: db}, allow: [], audit: true}        | is no longer enforced
-      {name: p, network: a, select: {app: db}, allow: []}                     | no longer isolates egress
-      {name: p, network: a, select: {app: web}, allow: [], egress: []}        | selects other endpoints
-      {name: p, network: a, select: {app: db}, allow: [{ports: [tcp/22]}], egress: []} | allows ingress with anybody (ports: tcp/22)
-      """)
+          ''                                                                      | is no longer enforced
+          {name: p, network: a, select: {app: db}, allow: [], audit: true}        | is no longer enforced
+          {name: p, network: a, select: {app: db}, allow: []}                     | no longer isolates egress
+          {name: p, network: a, select: {app: web}, allow: [], egress: []}        | selects other endpoints
+          {name: p, network: a, select: {app: db}, allow: [{ports: [tcp/22]}], egress: []} | allows ingress with anybody (ports: tcp/22)
+          """)
   void aLooserPolicyOpens(String saved, String effect) throws Exception {
     assertThat(preview(policies(CLOSED), policies(saved)).opens())
         .containsExactly("policy a/p " + effect);
@@ -85,10 +85,10 @@ class RestorePreviewTest {
             "networks: [{name: a, subnet: 10.1.0.0/16, kind: internal}, {name: later}]",
             NETWORK
                 + """
-        services: [{name: web, network: a, select: {app: web}, ports: ["80"], publish: [8080]}]
-        routes: [{network: a, subnet: 192.168.7.0/24, host: h2}]
-        identities: [{name: db, network: a, select: {app: db}, hosts: [h1]}]
-        """);
+                services: [{name: web, network: a, select: {app: web}, ports: ["80"], publish: [8080]}]
+                routes: [{network: a, subnet: 192.168.7.0/24, host: h2}]
+                identities: [{name: db, network: a, select: {app: db}, hosts: [h1]}]
+                """);
     assertThat(preview.opens())
         .containsExactly(
             "network a is no longer internal",

@@ -136,11 +136,10 @@ class IncrementalPlannerTest {
     List<InetAddress> ips =
         random
             .ints(1 + random.nextInt(3), 0, HOSTS + 5)
-            .mapToObj(
-                block ->
-                    block == HOSTS + 4
-                        ? InetAddress.ofLiteral("fd00::1")
-                        : network.subnet().base().plus(256L * block + 1).toInetAddress())
+            .mapToObj(block ->
+                block == HOSTS + 4
+                    ? InetAddress.ofLiteral("fd00::1")
+                    : network.subnet().base().plus(256L * block + 1).toInetAddress())
             .toList();
     return new EndpointRecord(
         id,

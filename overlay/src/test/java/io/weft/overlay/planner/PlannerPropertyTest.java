@@ -80,12 +80,11 @@ class PlannerPropertyTest {
     world
         .peers
         .values()
-        .forEach(
-            p -> {
-              if (p.state == MemberState.ALIVE || p.state == MemberState.SUSPECT) {
-                present.add(p.vtep.getHostAddress());
-              }
-            });
+        .forEach(p -> {
+          if (p.state == MemberState.ALIVE || p.state == MemberState.SUSPECT) {
+            present.add(p.vtep.getHostAddress());
+          }
+        });
     for (DesiredNetwork network : world.plan().desired().networks()) {
       List<InetAddress> ips = network.remotes().stream().flatMap(r -> r.ips().stream()).toList();
       assertThat(ips).doesNotHaveDuplicates();

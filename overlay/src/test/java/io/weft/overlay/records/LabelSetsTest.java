@@ -16,16 +16,15 @@ class LabelSetsTest {
   private int malformed;
   private final EndpointReader reader = new EndpointReader(() -> malformed++);
   private final EndpointWriter writer =
-      new EndpointWriter(
-          input -> {
-            if (input instanceof GossipInput.PutRecord put) {
-              gossip.put(put.key(), put.value());
-              reader.changed(put.key(), put.value());
-            } else if (input instanceof GossipInput.RemoveRecord remove) {
-              gossip.remove(remove.key());
-              reader.changed(remove.key(), null);
-            }
-          });
+      new EndpointWriter(input -> {
+        if (input instanceof GossipInput.PutRecord put) {
+          gossip.put(put.key(), put.value());
+          reader.changed(put.key(), put.value());
+        } else if (input instanceof GossipInput.RemoveRecord remove) {
+          gossip.remove(remove.key());
+          reader.changed(remove.key(), null);
+        }
+      });
 
   private static EndpointRecord endpoint(int number, int app) {
     String id = "%012x".formatted(number);

@@ -84,9 +84,8 @@ final class CniChecks {
     }
     calls
         .read(core -> AttachReadiness.obstacle(core, network))
-        .ifPresent(
-            cause -> {
-              throw new PluginException(Code.NOT_AVAILABLE, cause);
-            });
+        .ifPresent(cause -> {
+          throw new PluginException(Code.NOT_AVAILABLE, cause);
+        });
   }
 }

@@ -171,12 +171,11 @@ record CniPlugin(
     LocalEndpoint endpoint =
         find(network)
             .filter(found -> found.stage().isPublished())
-            .orElseThrow(
-                () ->
-                    new PluginException(
-                        Code.UNKNOWN_CONTAINER,
-                        "container %s has no interface %s on network %s"
-                            .formatted(call.containerId(), call.ifName(), network)));
+            .orElseThrow(() ->
+                new PluginException(
+                    Code.UNKNOWN_CONTAINER,
+                    "container %s has no interface %s on network %s"
+                        .formatted(call.containerId(), call.ifName(), network)));
     CniChecks.attachment(endpoint, call.netns(), new CniResult(config));
   }
 
@@ -198,10 +197,11 @@ record CniPlugin(
     Set<Owner> valid =
         listed
             .valueStream()
-            .map(
-                a ->
-                    new Owner(
-                        Owner.Kind.CNI, a.path("containerID").asString(""), a.path("ifname").asString("")))
+            .map(a ->
+                new Owner(
+                    Owner.Kind.CNI,
+                    a.path("containerID").asString(""),
+                    a.path("ifname").asString("")))
             .collect(Collectors.toSet());
     ApiException failure = null;
     for (LocalEndpoint endpoint : containers.calls().endpoints(EndpointQueries::allocations)) {

@@ -44,14 +44,13 @@ final class CniResult {
             .put("mac", record.mac().toString())
             .put("sandbox", request.netns());
     CniChecks.port(record)
-        .ifPresent(
-            port -> {
-              outer.put("mac", String.valueOf(port.mac()));
-              if (version.equals(CniPlugin.LATEST)) {
-                outer.put("mtu", port.mtu());
-                inner.put("mtu", port.mtu());
-              }
-            });
+        .ifPresent(port -> {
+          outer.put("mac", String.valueOf(port.mac()));
+          if (version.equals(CniPlugin.LATEST)) {
+            outer.put("mtu", port.mtu());
+            inner.put("mtu", port.mtu());
+          }
+        });
     for (IpPrefix address : attached.addresses()) {
       ObjectNode ip =
           result
@@ -64,15 +63,14 @@ final class CniResult {
       }
       attached
           .router(address)
-          .ifPresent(
-              router -> {
-                ip.put("gateway", router);
-                result
-                    .withArrayProperty("routes")
-                    .addObject()
-                    .put("dst", anywhere(address.isIpv6()))
-                    .put("gw", router);
-              });
+          .ifPresent(router -> {
+            ip.put("gateway", router);
+            result
+                .withArrayProperty("routes")
+                .addObject()
+                .put("dst", anywhere(address.isIpv6()))
+                .put("gw", router);
+          });
     }
     if (request.resolver() && result.path("dns").isEmpty()) {
       ObjectNode dns = result.putObject("dns");

@@ -55,16 +55,15 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
     input
         .path("options")
         .propertyNames()
-        .forEach(
-            key -> {
-              if (!List.of("network", "socket", "resolver").contains(key)
-                  && !(key.equals("labels") && flag(input, key).orElse(false))
-                  && !key.startsWith(LABEL)) {
-                throw invalid(
-                    "unknown option '%s'; use network, socket, resolver or label.KEY"
-                        .formatted(InputText.excerpt(key)));
-              }
-            });
+        .forEach(key -> {
+          if (!List.of("network", "socket", "resolver").contains(key)
+              && !(key.equals("labels") && flag(input, key).orElse(false))
+              && !key.startsWith(LABEL)) {
+            throw invalid(
+                "unknown option '%s'; use network, socket, resolver or label.KEY"
+                    .formatted(InputText.excerpt(key)));
+          }
+        });
     var _ = flag(input, "resolver");
 
     Network network = network(input);
@@ -117,10 +116,9 @@ record NetavarkPlugin(Containers containers, ObjectNode input) {
       source
           .propertyStream()
           .filter(option -> option.getKey().startsWith(LABEL))
-          .forEach(
-              option ->
-                  labels.put(
-                      option.getKey().substring(LABEL.length()), option.getValue().asString("")));
+          .forEach(option ->
+              labels.put(
+                  option.getKey().substring(LABEL.length()), option.getValue().asString("")));
     }
 
     Metadata metadata =

@@ -31,14 +31,13 @@ record PodmanLabels(
   static PodmanLabels of(PodmanSpec spec, SortedMap<String, String> configured) {
     SortedMap<String, String> all = new TreeMap<>(configured);
     spec.labels()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(WeftLabels.PREFIX)
-                  ? !key.startsWith(WeftLabels.KUBERNETES)
-                  : !configured.containsKey(key)) {
-                all.put(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(WeftLabels.PREFIX)
+              ? !key.startsWith(WeftLabels.KUBERNETES)
+              : !configured.containsKey(key)) {
+            all.put(key, value);
+          }
+        });
     if (!spec.error().isEmpty()) {
       all.put(PolicyLabels.UNKNOWN, "true");
     }
@@ -51,13 +50,12 @@ record PodmanLabels(
       return this;
     }
     SortedMap<String, String> marked = new TreeMap<>(inForce);
-    all.forEach(
-        (key, value) ->
-            marked.putIfAbsent(
-                inForce.containsKey(key) || key.startsWith(PolicyLabels.IMAGE)
-                    ? key
-                    : WeftLabels.fromImage(key),
-                value));
+    all.forEach((key, value) ->
+        marked.putIfAbsent(
+            inForce.containsKey(key) || key.startsWith(PolicyLabels.IMAGE)
+                ? key
+                : WeftLabels.fromImage(key),
+            value));
     return new PodmanLabels(marked, inForce, error);
   }
 

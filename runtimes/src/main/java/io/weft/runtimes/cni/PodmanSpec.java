@@ -133,7 +133,8 @@ record PodmanSpec(
     Map<String, String> image = new HashMap<>();
     if (!typed.containsAll(merged.keySet()) && !imageId.asString("").isEmpty()) {
       JsonNode found =
-          podman.read("image", "inspect", "--format", "{{json .Labels}}", "--", imageId.asString(""));
+          podman.read(
+              "image", "inspect", "--format", "{{json .Labels}}", "--", imageId.asString(""));
       image.putAll(found.isMissingNode() ? merged : strings(found));
       image.keySet().removeAll(typed);
     }

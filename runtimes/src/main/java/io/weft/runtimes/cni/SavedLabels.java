@@ -138,15 +138,14 @@ final class SavedLabels {
     Metadata old = Metadata.of(endpoint.record());
     Function<SortedMap<String, String>, LocalEndpoint> relabel =
         fitting ->
-            calls.await(
-                reply ->
-                    new HostInput.EndpointStep(
-                        new EndpointRequest.Join(
-                            endpoint.owner(),
-                            new Metadata(old.name(), fitting, old.aliases(), old.ports()),
-                            endpoint.netns(),
-                            endpoint.stage(),
-                            reply)));
+            calls.await(reply ->
+                new HostInput.EndpointStep(
+                    new EndpointRequest.Join(
+                        endpoint.owner(),
+                        new Metadata(old.name(), fitting, old.aliases(), old.ports()),
+                        endpoint.netns(),
+                        endpoint.stage(),
+                        reply)));
     try {
       var _ = fit(labels, endpoint.networkName(), relabel);
       refusals.remove(endpoint.record().id());

@@ -214,12 +214,11 @@ public final class DockerService implements AutoCloseable {
       engineLoop
           .failure()
           .or(tableLoop::failure)
-          .map(
-              failure ->
-                  Problem.warn(
-                      "docker-reconcile-failed",
-                      failure,
-                      "check the Docker engine; the agent keeps retrying"))
+          .map(failure ->
+              Problem.warn(
+                  "docker-reconcile-failed",
+                  failure,
+                  "check the Docker engine; the agent keeps retrying"))
           .ifPresent(report);
     }
   }

@@ -45,14 +45,12 @@ public final class AuditLog implements AutoCloseable {
 
   private static final int USUAL_LINE_BYTES = 256;
 
-
   /** Stored hashes cover the written bytes, in which an emoji is a pair of escapes. */
   private static final ObjectMapper JSON =
       JsonMapper.builder()
           .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
-
 
   private final FileChannel channel;
   private final InstantSource clock;

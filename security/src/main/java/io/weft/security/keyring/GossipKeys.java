@@ -41,17 +41,16 @@ public record GossipKeys(SortedMap<Integer, byte[]> secrets, int sealEpoch, long
           "a gossip keyring must have 1 to " + MAX_EPOCHS + " epochs, not " + secrets.size());
     }
     TreeMap<Integer, byte[]> copy = new TreeMap<>();
-    secrets.forEach(
-        (epoch, secret) -> {
-          if (epoch < 0) {
-            throw new IllegalArgumentException("key epoch must not be negative: " + epoch);
-          }
-          if (secret.length != SECRET_BYTES) {
-            throw new IllegalArgumentException(
-                "a gossip key has " + SECRET_BYTES + " bytes, not " + secret.length);
-          }
-          copy.put(epoch, secret.clone());
-        });
+    secrets.forEach((epoch, secret) -> {
+      if (epoch < 0) {
+        throw new IllegalArgumentException("key epoch must not be negative: " + epoch);
+      }
+      if (secret.length != SECRET_BYTES) {
+        throw new IllegalArgumentException(
+            "a gossip key has " + SECRET_BYTES + " bytes, not " + secret.length);
+      }
+      copy.put(epoch, secret.clone());
+    });
     if (!copy.containsKey(sealEpoch)) {
       throw new IllegalArgumentException(
           "there is no key of epoch " + sealEpoch + " to encrypt with");

@@ -49,12 +49,11 @@ public final class KeyringFile {
             .append("\nrevision ")
             .append(keys.revision());
     keys.secrets()
-        .forEach(
-            (epoch, secret) ->
-                text.append("\nkey ")
-                    .append(epoch)
-                    .append(' ')
-                    .append(HexFormat.of().formatHex(secret)));
+        .forEach((epoch, secret) ->
+            text.append("\nkey ")
+                .append(epoch)
+                .append(' ')
+                .append(HexFormat.of().formatHex(secret)));
     return text.append('\n').toString().getBytes(StandardCharsets.US_ASCII);
   }
 

@@ -25,15 +25,14 @@ public final class PeerIdentity {
   /** The peer's certificate subject; empty if it presented none. */
   public static Optional<NodeCertificate> certificateOf(SSLSession session) {
     return leaf(session)
-        .map(
-            leaf -> {
-              try {
-                return NodeCertificate.of(leaf);
-              } catch (CertificateException e) {
-                throw new IllegalStateException(
-                    "the handshake accepted an invalid node certificate", e);
-              }
-            });
+        .map(leaf -> {
+          try {
+            return NodeCertificate.of(leaf);
+          } catch (CertificateException e) {
+            throw new IllegalStateException(
+                "the handshake accepted an invalid node certificate", e);
+          }
+        });
   }
 
   /** The role in the peer's certificate, if it has one. */

@@ -75,12 +75,11 @@ class KeyringFileTest {
     assertThatThrownBy(() -> KeyringFile.load(file))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file.toString())
-        .satisfies(
-            error -> {
-              StringWriter all = new StringWriter();
-              error.printStackTrace(new PrintWriter(all));
-              assertThat(all.toString()).doesNotContain("5ec05ec0");
-            });
+        .satisfies(error -> {
+          StringWriter all = new StringWriter();
+          error.printStackTrace(new PrintWriter(all));
+          assertThat(all.toString()).doesNotContain("5ec05ec0");
+        });
   }
 
   @Test

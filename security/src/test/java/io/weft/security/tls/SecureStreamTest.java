@@ -74,11 +74,10 @@ class SecureStreamTest {
   void refusesAnotherCaAndGarbage(boolean tls) {
     Pair strangers = pair(tls, identity(ClusterCa.create("test", Instant.now())));
     assertThatThrownBy(strangers::connected).isInstanceOf(IOException.class);
-    assertThatThrownBy(
-            () ->
-                pair(tls, alice)
-                    .server
-                    .unwrap("not a record".repeat(3_000).getBytes(StandardCharsets.US_ASCII)))
+    assertThatThrownBy(() ->
+            pair(tls, alice)
+                .server
+                .unwrap("not a record".repeat(3_000).getBytes(StandardCharsets.US_ASCII)))
         .isInstanceOf(IOException.class);
   }
 

@@ -45,9 +45,8 @@ class JoinTokenTest {
     assertThatThrownBy(() -> JoinToken.parse(text))
         .isInstanceOf(InvalidTokenException.class)
         .hasMessageContaining("weft token create")
-        .satisfies(
-            error ->
-                assertThat(error.getMessage()).doesNotContain("\n").doesNotContain("secretsecret"));
+        .satisfies(error ->
+            assertThat(error.getMessage()).doesNotContain("\n").doesNotContain("secretsecret"));
   }
 
   @PropertyTest(tries = 300)

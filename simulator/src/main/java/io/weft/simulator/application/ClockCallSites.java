@@ -103,10 +103,9 @@ final class ClockCallSites implements ClassFileTransformer {
     List<Class<?>> changed =
         loaded(instrumentation)
             .filter(instrumentation::isModifiableClass)
-            .filter(
-                type ->
-                    !isJdk(type.getClassLoader())
-                        || VirtualJdk.startsWithAny(type.getName(), jdkClasses))
+            .filter(type ->
+                !isJdk(type.getClassLoader())
+                    || VirtualJdk.startsWithAny(type.getName(), jdkClasses))
             .filter(type -> changes(transformer, type))
             .toList();
     instrumentation.addTransformer(transformer, true);

@@ -103,12 +103,11 @@ public final class FabricTransport implements Transport, FabricHost {
 
   private void deliver(Consumer<TransportListener> input) {
     Objects.requireNonNull(process)
-        .whenRunning(
-            () -> {
-              if (listener != null) {
-                input.accept(listener);
-              }
-            });
+        .whenRunning(() -> {
+          if (listener != null) {
+            input.accept(listener);
+          }
+        });
   }
 
   @Override

@@ -59,11 +59,10 @@ final class InlineLoop implements MemberRuntime.Loop {
   }
 
   private void wake() {
-    process.whenRunning(
-        () -> {
-          armedNanos = Long.MAX_VALUE;
-          execute(timer);
-        });
+    process.whenRunning(() -> {
+      armedNanos = Long.MAX_VALUE;
+      execute(timer);
+    });
   }
 
   @Override

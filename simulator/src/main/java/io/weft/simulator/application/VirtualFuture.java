@@ -30,12 +30,11 @@ final class VirtualFuture<T> extends CompletableFuture<T> {
     // allOf returns a plain future, so this does not recurse.
     var _ =
         allOf(this)
-            .whenComplete(
-                (_, thrown) -> {
-                  if (thrown != null && thrown.getCause() instanceof Error error) {
-                    process.stepper().fail(error);
-                  }
-                });
+            .whenComplete((_, thrown) -> {
+              if (thrown != null && thrown.getCause() instanceof Error error) {
+                process.stepper().fail(error);
+              }
+            });
   }
 
   @Override

@@ -220,11 +220,10 @@ final class VirtualJdk {
   /** The stack of the running task, thread or script. */
   static List<StackFrame> applicationFrames() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-        .walk(
-            frames ->
-                frames
-                    .takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName()))
-                    .toList());
+        .walk(frames ->
+            frames
+                .takeWhile(frame -> !frame.getClassName().equals(Stepper.class.getName()))
+                .toList());
   }
 
   static boolean isInfrastructure(StackFrame frame) {

@@ -101,12 +101,11 @@ final class VirtualLocks {
 
   static String describe(Collection<VirtualHostThread> threads) {
     return threads.stream()
-        .map(
-            thread ->
-                Stream.of(stack(thread))
-                    .limit(MAX_FRAMES)
-                    .map(frame -> "\n      at " + frame)
-                    .collect(Collectors.joining("", "\n  " + thread, "")))
+        .map(thread ->
+            Stream.of(stack(thread))
+                .limit(MAX_FRAMES)
+                .map(frame -> "\n      at " + frame)
+                .collect(Collectors.joining("", "\n  " + thread, "")))
         .collect(Collectors.joining());
   }
 }

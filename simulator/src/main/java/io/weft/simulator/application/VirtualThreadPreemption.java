@@ -125,13 +125,12 @@ final class VirtualThreadPreemption {
   /** Runs the {@link #unsettled} threads until they block or end. */
   void finish() {
     if (unsettled) {
-      without(
-          () -> {
-            for (int turn = 0; turn < MAX_FINISHING_TURNS && unsettled(); turn++) {
-              var next = suspended.isEmpty() ? threads.busyQueue() : suspended;
-              threads.resume(Objects.requireNonNull(next).removeFirst());
-            }
-          });
+      without(() -> {
+        for (int turn = 0; turn < MAX_FINISHING_TURNS && unsettled(); turn++) {
+          var next = suspended.isEmpty() ? threads.busyQueue() : suspended;
+          threads.resume(Objects.requireNonNull(next).removeFirst());
+        }
+      });
     }
   }
 

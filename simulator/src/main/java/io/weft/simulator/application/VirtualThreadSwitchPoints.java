@@ -78,13 +78,12 @@ final class VirtualThreadSwitchPoints implements ClassFileTransformer {
     }
     String testClass =
         StackWalker.getInstance()
-            .walk(
-                frames ->
-                    frames
-                        .map(StackWalker.StackFrame::getClassName)
-                        .filter(type -> !type.startsWith("io.weft.") && Failure.isUserCode(type))
-                        .filter(type -> !VirtualJdk.startsWithAny(type, VirtualJdk.INFRASTRUCTURE))
-                        .findFirst())
+            .walk(frames ->
+                frames
+                    .map(StackWalker.StackFrame::getClassName)
+                    .filter(type -> !type.startsWith("io.weft.") && Failure.isUserCode(type))
+                    .filter(type -> !VirtualJdk.startsWithAny(type, VirtualJdk.INFRASTRUCTURE))
+                    .findFirst())
             .orElse("io.weft.");
     var points = new VirtualThreadSwitchPoints(testClass);
     ObjIntConsumer<@Nullable Object> callback = VirtualThreadSwitchPoints::reached;

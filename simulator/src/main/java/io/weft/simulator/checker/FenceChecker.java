@@ -58,7 +58,8 @@ public final class FenceChecker implements Checker {
         String block = shown.path("network").asString("") + " " + shown.path("block").asString("");
         String holder = shown.path("holder").asString("");
         Lease lease =
-            new Lease(shown.path("fence").asLong(0), !shown.path("state").asString("").equals("held"));
+            new Lease(
+                shown.path("fence").asLong(0), !shown.path("state").asString("").equals("held"));
         String name = block + " under fence " + lease.fence();
         String other = lease.ended() ? null : holders.putIfAbsent(name, holder);
         if (other != null && !other.equals(holder) && reported.add(name)) {

@@ -85,15 +85,14 @@ public final class SetFullChecker implements Checker {
       }
     }
     List<Fate> fates = new ArrayList<>();
-    unstable.forEach(
-        (id, nanos) -> {
-          List<String> lostAt =
-              lastMissed.entrySet().stream()
-                  .filter(host -> host.getValue().contains(id))
-                  .map(Map.Entry::getKey)
-                  .toList();
-          fates.add(new Fate(id, acknowledged.getOrDefault(id, 0L), nanos, lostAt));
-        });
+    unstable.forEach((id, nanos) -> {
+      List<String> lostAt =
+          lastMissed.entrySet().stream()
+              .filter(host -> host.getValue().contains(id))
+              .map(Map.Entry::getKey)
+              .toList();
+      fates.add(new Fate(id, acknowledged.getOrDefault(id, 0L), nanos, lostAt));
+    });
     return fates;
   }
 

@@ -132,11 +132,10 @@ final class Namespace {
     // The names of temporary files differ between runs, so they must not decide the order.
     current.entrySet().stream()
         .sorted(Comparator.comparingLong(file -> file.getValue().created))
-        .forEachOrdered(
-            file ->
-                file.getValue()
-                    .crash(random)
-                    .ifPresent(loss -> damage.add(file.getKey() + " " + loss)));
+        .forEachOrdered(file ->
+            file.getValue()
+                .crash(random)
+                .ifPresent(loss -> damage.add(file.getKey() + " " + loss)));
     return damage;
   }
 

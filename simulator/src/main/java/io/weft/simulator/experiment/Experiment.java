@@ -45,16 +45,15 @@ public record Experiment(String scenario, long seeds, List<Variant> variants) {
       variant.runs().stream()
           .filter(run -> !run.holds())
           .findFirst()
-          .ifPresent(
-              run ->
-                  failures.add(
-                      "VIOLATED in %d of %d runs with %s: %s\n  %s"
-                          .formatted(
-                              variant.violations(),
-                              seeds,
-                              variant.label(),
-                              run.violations().getFirst(),
-                              run.replay())));
+          .ifPresent(run ->
+              failures.add(
+                  "VIOLATED in %d of %d runs with %s: %s\n  %s"
+                      .formatted(
+                          variant.violations(),
+                          seeds,
+                          variant.label(),
+                          run.violations().getFirst(),
+                          run.replay())));
     }
     return failures;
   }

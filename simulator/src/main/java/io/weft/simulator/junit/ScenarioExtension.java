@@ -67,16 +67,15 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
 
   private static io.weft.simulator.scenario.Scenario read(String what, Class<?> test) {
     return Scenarios.named(what)
-        .orElseGet(
-            () ->
-                switch (Scenarios.parse(what, text(what, test))) {
-                  case ScenarioResult.Valid valid -> valid.scenario();
-                  case ScenarioResult.Invalid invalid ->
-                      throw new IllegalArgumentException(
-                          invalid.errors().stream()
-                              .map(Object::toString)
-                              .collect(Collectors.joining("\n")));
-                });
+        .orElseGet(() ->
+            switch (Scenarios.parse(what, text(what, test))) {
+              case ScenarioResult.Valid valid -> valid.scenario();
+              case ScenarioResult.Invalid invalid ->
+                  throw new IllegalArgumentException(
+                      invalid.errors().stream()
+                          .map(Object::toString)
+                          .collect(Collectors.joining("\n")));
+            });
   }
 
   private static @Nullable URL resource(String what, Class<?> test) {
@@ -184,10 +183,8 @@ public final class ScenarioExtension implements TestTemplateInvocationContextPro
       if (!done.holds()) {
         throw new AssertionError(
             done.violations().stream()
-                    .map(
-                        v ->
-                            "%s at %.3f s: %s"
-                                .formatted(v.invariant(), v.atNanos() / 1e9, v.detail()))
+                    .map(v ->
+                        "%s at %.3f s: %s".formatted(v.invariant(), v.atNanos() / 1e9, v.detail()))
                     .collect(Collectors.joining("\n"))
                 + "\nreplay: "
                 + replay(context));

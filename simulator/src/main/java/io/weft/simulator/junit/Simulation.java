@@ -131,11 +131,10 @@ public final class Simulation<C extends Cluster> {
   private Simulation<C> prepared(Consumer<Escapes> setting) {
     return new Simulation<C>(
         script ->
-            runners.apply(
-                cluster -> {
-                  setting.accept(cluster.escapes());
-                  script.run(cluster);
-                }),
+            runners.apply(cluster -> {
+              setting.accept(cluster.escapes());
+              script.run(cluster);
+            }),
         firstSeed,
         seeds,
         reports);

@@ -56,15 +56,14 @@ public final class Addressing {
       nat.hosts().forEach(host -> realms[host] = lan);
       rebind(nat.hosts().getFirst());
     }
-    initial.forEach(
-        (host, address) ->
-            readdress(
-                host,
-                nat(host) == null
-                    ? address
-                    : new PeerAddress(
-                        FIRST_PRIVATE.plus(realms[host].hosts.size()).toInetAddress(),
-                        address.port())));
+    initial.forEach((host, address) ->
+        readdress(
+            host,
+            nat(host) == null
+                ? address
+                : new PeerAddress(
+                    FIRST_PRIVATE.plus(realms[host].hosts.size()).toInetAddress(),
+                    address.port())));
   }
 
   /** A host's own gossip address. */

@@ -77,12 +77,11 @@ public final class FabricLinks {
   /** Whether the two have a link that is open at both ends and not stalled. */
   public boolean linked(int one, int other) {
     return linksByHost.get(one).values().stream()
-        .anyMatch(
-            link ->
-                (link.hosts[0] == other || link.hosts[1] == other)
-                    && link.open[0]
-                    && link.open[1]
-                    && !link.cut);
+        .anyMatch(link ->
+            (link.hosts[0] == other || link.hosts[1] == other)
+                && link.open[0]
+                && link.open[1]
+                && !link.cut);
   }
 
   /** Records a process start, which invalidates the host's old links. */
@@ -237,12 +236,11 @@ public final class FabricLinks {
             outcome.run();
           }
         };
-    hosts[to].handshake(
-        () -> {
-          if (!ended[0]) {
-            hosts[from].handshake(() -> end.accept(finish));
-          }
-        });
+    hosts[to].handshake(() -> {
+      if (!ended[0]) {
+        hosts[from].handshake(() -> end.accept(finish));
+      }
+    });
     if (!ended[0]) {
       world.after(DEAD_LINK_NANOS, () -> end.accept(timeout));
     }

@@ -64,9 +64,8 @@ public final class ExperimentCsv {
 
   private static String line(List<String> cells) {
     return cells.stream()
-        .map(
-            cell ->
-                NEEDS_QUOTES.matcher(cell).find() ? '"' + cell.replace("\"", "\"\"") + '"' : cell)
+        .map(cell ->
+            NEEDS_QUOTES.matcher(cell).find() ? '"' + cell.replace("\"", "\"\"") + '"' : cell)
         .collect(Collectors.joining(",", "", "\n"));
   }
 }

@@ -97,13 +97,12 @@ public final class HtmlReport {
     ArrayNode violations = data.putArray("violations");
     result
         .violations()
-        .forEach(
-            v ->
-                violations
-                    .addObject()
-                    .put("invariant", v.invariant())
-                    .put("at", seconds(v.atNanos()))
-                    .put("detail", v.detail()));
+        .forEach(v ->
+            violations
+                .addObject()
+                .put("invariant", v.invariant())
+                .put("at", seconds(v.atNanos()))
+                .put("detail", v.detail()));
     List<String> notChecked = subject.notChecked();
     if (notChecked != null) {
       notChecked.forEach(data.putArray("notJudged")::add);
@@ -128,25 +127,23 @@ public final class HtmlReport {
     ArrayNode events = data.putArray("log");
     recording
         .events()
-        .forEach(
-            e ->
-                events
-                    .addArray()
-                    .add(seconds(e.atNanos()))
-                    .add(e.kind())
-                    .add(e.host())
-                    .add(e.detail()));
+        .forEach(e ->
+            events
+                .addArray()
+                .add(seconds(e.atNanos()))
+                .add(e.kind())
+                .add(e.host())
+                .add(e.detail()));
     ArrayNode beliefs = data.putArray("beliefs");
     recording
         .beliefs()
-        .forEach(
-            b ->
-                beliefs
-                    .addArray()
-                    .add(seconds(b.atNanos()))
-                    .add(b.host())
-                    .add(b.other())
-                    .add(b.state()));
+        .forEach(b ->
+            beliefs
+                .addArray()
+                .add(seconds(b.atNanos()))
+                .add(b.host())
+                .add(b.other())
+                .add(b.state()));
     ArrayNode lanes = data.putArray("lanes");
     recording
         .lanes()
@@ -162,55 +159,50 @@ public final class HtmlReport {
     ArrayNode bands = data.putArray("faults");
     recording
         .bands()
-        .forEach(
-            b ->
-                bands
-                    .addArray()
-                    .add(seconds(b.atNanos()))
-                    .add(seconds(b.untilNanos()))
-                    .add(b.kind())
-                    .add(b.detail()));
+        .forEach(b ->
+            bands
+                .addArray()
+                .add(seconds(b.atNanos()))
+                .add(seconds(b.untilNanos()))
+                .add(b.kind())
+                .add(b.detail()));
     ArrayNode arrows = data.putArray("messages");
     recording
         .arrows()
-        .forEach(
-            a ->
-                arrows
-                    .addArray()
-                    .add(seconds(a.atNanos()))
-                    .add(a.from())
-                    .add(a.to())
-                    .add(a.channel())
-                    .add(a.bytes()));
+        .forEach(a ->
+            arrows
+                .addArray()
+                .add(seconds(a.atNanos()))
+                .add(a.from())
+                .add(a.to())
+                .add(a.channel())
+                .add(a.bytes()));
     ObjectNode traffic = data.putObject("traffic");
     recording
         .bytesByChannel()
-        .forEach(
-            (channel, bySecond) -> {
-              ArrayNode points = traffic.putArray(channel);
-              bySecond.forEach((second, bytes) -> points.addArray().add(second).add(bytes));
-            });
+        .forEach((channel, bySecond) -> {
+          ArrayNode points = traffic.putArray(channel);
+          bySecond.forEach((second, bytes) -> points.addArray().add(second).add(bytes));
+        });
     ObjectNode latency = data.putObject("latency");
     latencies(latency.putArray("datagrams"), recording.latencies(true));
     latencies(latency.putArray("links"), recording.latencies(false));
     ArrayNode counts = data.putArray("counts");
     recording
         .counts(endNanos)
-        .forEach(
-            (second, states) -> {
-              ObjectNode at = counts.addObject().put("at", second);
-              states.forEach(at::put);
-            });
+        .forEach((second, states) -> {
+          ObjectNode at = counts.addObject().put("at", second);
+          states.forEach(at::put);
+        });
   }
 
   /** Adds a row per second: the second, and its mean and worst latency in milliseconds. */
   private static void latencies(ArrayNode into, Map<Integer, Recording.Latency> bySecond) {
-    bySecond.forEach(
-        (second, l) ->
-            into.addArray()
-                .add(second)
-                .add(l.totalNanos() / 1e6 / l.messages())
-                .add(l.worstNanos() / 1e6));
+    bySecond.forEach((second, l) ->
+        into.addArray()
+            .add(second)
+            .add(l.totalNanos() / 1e6 / l.messages())
+            .add(l.worstNanos() / 1e6));
   }
 
   static String escape(String text) {

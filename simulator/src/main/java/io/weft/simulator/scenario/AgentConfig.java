@@ -28,18 +28,17 @@ final class AgentConfig {
     SortedMap<String, Integer> lines = new TreeMap<>();
     fields.flatten(key, settings, lines);
     SortedMap<String, String> effective = new TreeMap<>(base);
-    settings.forEach(
-        (path, value) -> {
-          String section = path.split("\\.", 2)[0];
-          if (OWN.contains(section)) {
-            problems.add(
-                lines.getOrDefault(path, fields.line()),
-                fields.at(key) + "." + path,
-                "is set by the simulator for each host; remove it");
-          } else {
-            effective.put(path, value);
-          }
-        });
+    settings.forEach((path, value) -> {
+      String section = path.split("\\.", 2)[0];
+      if (OWN.contains(section)) {
+        problems.add(
+            lines.getOrDefault(path, fields.line()),
+            fields.at(key) + "." + path,
+            "is set by the simulator for each host; remove it");
+      } else {
+        effective.put(path, value);
+      }
+    });
     switch (ConfigLoader.load("", null, Map.of(), effective)) {
       case ConfigResult.Valid _ -> {}
       case ConfigResult.Invalid(var errors) -> {

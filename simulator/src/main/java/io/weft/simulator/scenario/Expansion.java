@@ -96,15 +96,14 @@ final class Expansion {
 
   private List<RandomKind> possible() {
     return entry.kinds().stream()
-        .filter(
-            kind ->
-                switch (kind) {
-                  case LEAVE, WIPE, CORRUPT_FILE -> !expendable.isEmpty();
-                  case PARTITION, ONE_WAY, FLAP, BLOCK, SWIZZLE, ISOLATE -> hosts.size() >= 2;
-                  case BRIDGE, RING -> hosts.size() >= 3;
-                  case LOSS, DUPLICATE, REORDER, DELAY, CRASH, PAUSE, CLOCK_JUMP -> true;
-                  case CLOCK_DRIFT, SLOW_DISK, FULL_DISK, UPGRADE, ADDRESS -> true;
-                })
+        .filter(kind ->
+            switch (kind) {
+              case LEAVE, WIPE, CORRUPT_FILE -> !expendable.isEmpty();
+              case PARTITION, ONE_WAY, FLAP, BLOCK, SWIZZLE, ISOLATE -> hosts.size() >= 2;
+              case BRIDGE, RING -> hosts.size() >= 3;
+              case LOSS, DUPLICATE, REORDER, DELAY, CRASH, PAUSE, CLOCK_JUMP -> true;
+              case CLOCK_DRIFT, SLOW_DISK, FULL_DISK, UPGRADE, ADDRESS -> true;
+            })
         .toList();
   }
 

@@ -79,13 +79,12 @@ public final class FaultText {
 
   private static String names(List<Integer> hosts) {
     return hosts.stream()
-        .map(
-            host ->
-                switch (host) {
-                  case FaultSpec.LEADER -> FaultSpec.LEADER_WORD;
-                  case FaultSpec.REST -> FaultSpec.REST_WORD;
-                  default -> host.toString();
-                })
+        .map(host ->
+            switch (host) {
+              case FaultSpec.LEADER -> FaultSpec.LEADER_WORD;
+              case FaultSpec.REST -> FaultSpec.REST_WORD;
+              default -> host.toString();
+            })
         .collect(Collectors.joining(", ", "[", "]"));
   }
 }

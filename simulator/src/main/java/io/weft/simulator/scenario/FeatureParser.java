@@ -146,12 +146,11 @@ final class FeatureParser {
 
   /** Reports the steps that could have no effect, and so would leave something unchecked. */
   void checkAgainst(List<Work> workload) {
-    read.forEach(
-        (work, body) -> {
-          if (body.problems().errors().isEmpty()) {
-            FeatureReferences.defect(work, workload).ifPresent(message -> body.wrong("", message));
-          }
-        });
+    read.forEach((work, body) -> {
+      if (body.problems().errors().isEmpty()) {
+        FeatureReferences.defect(work, workload).ifPresent(message -> body.wrong("", message));
+      }
+    });
   }
 
   private static String name(Section body) {

@@ -35,9 +35,8 @@ public final class FeatureReferences {
       case FeatureWork.DeclareIdentity identity -> identityDefect(identity);
       case FeatureWork.RemoveIdentity remove ->
           require(
-              siblings.anyMatch(
-                  w ->
-                      w instanceof FeatureWork.DeclareIdentity i && i.name().equals(remove.name())),
+              siblings.anyMatch(w ->
+                  w instanceof FeatureWork.DeclareIdentity i && i.name().equals(remove.name())),
               "declareIdentity",
               remove.name());
       case FeatureWork.Resolve _, FeatureWork.FlushRuleset _ ->
@@ -47,10 +46,8 @@ public final class FeatureReferences {
               step.key());
       case FeatureWork.WithdrawRoute remove ->
           require(
-              siblings.anyMatch(
-                  w ->
-                      w instanceof FeatureWork.AdvertiseRoute r
-                          && r.subnet().equals(remove.subnet())),
+              siblings.anyMatch(w ->
+                  w instanceof FeatureWork.AdvertiseRoute r && r.subnet().equals(remove.subnet())),
               "advertiseRoute",
               remove.subnet());
       case FeatureWork.AdvertiseRoute route -> overlap(route.subnet(), workload);
@@ -82,10 +79,8 @@ public final class FeatureReferences {
         .flatMap(FeatureReferences::subnets)
         .filter(subnet -> IpPrefix.parseSubnet(subnet).overlaps(IpPrefix.parseSubnet(routed)))
         .findFirst()
-        .map(
-            subnet ->
-                "%s overlaps the network %s; advertise a subnet outside it"
-                    .formatted(routed, subnet));
+        .map(subnet ->
+            "%s overlaps the network %s; advertise a subnet outside it".formatted(routed, subnet));
   }
 
   private static Optional<String> splitDefect(
@@ -94,11 +89,10 @@ public final class FeatureReferences {
       String label = TrafficSplit.parse(step.split()).label();
       List<Work.CreateService> services =
           siblings
-              .flatMap(
-                  w ->
-                      w instanceof Work.CreateService s && s.name().equals(step.name())
-                          ? Stream.of(s)
-                          : Stream.empty())
+              .flatMap(w ->
+                  w instanceof Work.CreateService s && s.name().equals(step.name())
+                      ? Stream.of(s)
+                      : Stream.empty())
               .toList();
       return label.equals("sim") || services.stream().anyMatch(s -> s.select().containsKey(label))
           ? Optional.of("the service selects by '%s'; split by another label".formatted(label))

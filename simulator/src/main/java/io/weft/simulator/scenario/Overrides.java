@@ -28,12 +28,11 @@ public final class Overrides {
   public static Scenario apply(String text, String name, Map<String, String> values) {
     // Sorted, so that a field is replaced before the fields inside it.
     SortedMap<String, String> byPath = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (byPath.put(qualified(key), value) != null) {
-            throw invalid(qualified(key) + " is given twice; remove one");
-          }
-        });
+    values.forEach((key, value) -> {
+      if (byPath.put(qualified(key), value) != null) {
+        throw invalid(qualified(key) + " is given twice; remove one");
+      }
+    });
     YamlNode root = YamlDocument.parse(text).root();
     for (var entry : byPath.entrySet()) {
       root = replace(root, "", steps(entry.getKey()), value(entry.getKey(), entry.getValue()));

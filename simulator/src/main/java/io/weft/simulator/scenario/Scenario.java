@@ -192,16 +192,15 @@ public record Scenario(
   /** When the workload ends, in virtual milliseconds. */
   public long workEndMillis() {
     return workload.stream()
-        .mapToLong(
-            work ->
-                switch (work) {
-                  case Work.Churn churn -> churn.untilMillis();
-                  case Work.Contend contend -> contend.untilMillis();
-                  case Work.Move move -> move.untilMillis();
-                  case Work.Write write -> write.untilMillis();
-                  case FeatureWork.FailBackends outage -> outage.untilMillis();
-                  default -> work.atMillis();
-                })
+        .mapToLong(work ->
+            switch (work) {
+              case Work.Churn churn -> churn.untilMillis();
+              case Work.Contend contend -> contend.untilMillis();
+              case Work.Move move -> move.untilMillis();
+              case Work.Write write -> write.untilMillis();
+              case FeatureWork.FailBackends outage -> outage.untilMillis();
+              default -> work.atMillis();
+            })
         .max()
         .orElse(0);
   }

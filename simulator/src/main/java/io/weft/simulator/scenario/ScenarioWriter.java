@@ -37,15 +37,14 @@ final class ScenarioWriter {
     list(
         "links",
         s.links().stream()
-            .map(
-                link -> {
-                  List<String> parts = network(link.network(), s.network(), false);
-                  if (link.oneWay()) {
-                    parts.addFirst("oneWay: true");
-                  }
-                  parts.addFirst("between: [" + quoted(link.a()) + ", " + quoted(link.b()) + "]");
-                  return flow(parts);
-                })
+            .map(link -> {
+              List<String> parts = network(link.network(), s.network(), false);
+              if (link.oneWay()) {
+                parts.addFirst("oneWay: true");
+              }
+              parts.addFirst("between: [" + quoted(link.a()) + ", " + quoted(link.b()) + "]");
+              return flow(parts);
+            })
             .toList());
     list("nats", s.nats().stream().map(ScenarioWriter::nat).toList());
     if (!s.config().isEmpty()) {
@@ -187,17 +186,16 @@ final class ScenarioWriter {
   static String config(SortedMap<String, String> config) {
     SortedMap<String, List<String>> sections = new TreeMap<>();
     List<String> parts = new ArrayList<>();
-    config.forEach(
-        (path, value) -> {
-          int dot = path.indexOf('.');
-          if (dot < 0) {
-            parts.add(path + ": " + quoted(value));
-          } else {
-            sections
-                .computeIfAbsent(path.substring(0, dot), _ -> new ArrayList<>())
-                .add(path.substring(dot + 1) + ": " + quoted(value));
-          }
-        });
+    config.forEach((path, value) -> {
+      int dot = path.indexOf('.');
+      if (dot < 0) {
+        parts.add(path + ": " + quoted(value));
+      } else {
+        sections
+            .computeIfAbsent(path.substring(0, dot), _ -> new ArrayList<>())
+            .add(path.substring(dot + 1) + ": " + quoted(value));
+      }
+    });
     sections.forEach((section, keys) -> parts.add(section + ": " + flow(keys)));
     return flow(parts);
   }

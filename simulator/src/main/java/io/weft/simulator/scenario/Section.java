@@ -171,12 +171,11 @@ record Section(YamlNode.Mapping mapping, String path, Problems problems) {
       case YamlNode.Mapping inner ->
           inner
               .entries()
-              .forEach(
-                  entry -> {
-                    String key = entry.key();
-                    lines.put(at(prefix, key), entry.line());
-                    flatten(entry.value(), at(prefix, key), at(where, key), into, lines);
-                  });
+              .forEach(entry -> {
+                String key = entry.key();
+                lines.put(at(prefix, key), entry.line());
+                flatten(entry.value(), at(prefix, key), at(where, key), into, lines);
+              });
       case YamlNode.Scalar scalar when !prefix.isEmpty() -> into.put(prefix, scalar.text());
       case YamlNode.Nothing _ when prefix.isEmpty() -> {}
       case YamlNode.Scalar _, YamlNode.Nothing _, YamlNode.Sequence _ ->

@@ -76,24 +76,22 @@ final class Swarm {
         ? scenario
         : scenario.withWorkload(
             scenario.workload().stream()
-                .map(
-                    work ->
-                        work instanceof Work.RemoveHost remove
-                            ? new Work.RemoveHost(remove.atMillis(), lost.get())
-                            : work)
+                .map(work ->
+                    work instanceof Work.RemoveHost remove
+                        ? new Work.RemoveHost(remove.atMillis(), lost.get())
+                        : work)
                 .toList());
   }
 
   /** The host that a fault takes out of the cluster, if any. */
   static Optional<Integer> lostHost(Scenario scenario) {
     return scenario.faults().stream()
-        .filter(
-            fault ->
-                switch (fault.kind()) {
-                  case WIPE, CORRUPT_FILE, LEAVE -> true;
-                  case CRASH -> fault.forMillis() == 0;
-                  default -> false;
-                })
+        .filter(fault ->
+            switch (fault.kind()) {
+              case WIPE, CORRUPT_FILE, LEAVE -> true;
+              case CRASH -> fault.forMillis() == 0;
+              default -> false;
+            })
         .flatMap(fault -> fault.hosts().stream())
         .findFirst();
   }
@@ -134,11 +132,10 @@ final class Swarm {
     boolean regions = size.chance(0.3);
     List<ScenarioHost> hosts =
         IntStream.rangeClosed(1, count)
-            .mapToObj(
-                n ->
-                    regions
-                        ? new ScenarioHost(n, "h" + n, n % 2 == 0 ? "us" : "eu", new TreeMap<>(), 1)
-                        : ScenarioHost.plain(n))
+            .mapToObj(n ->
+                regions
+                    ? new ScenarioHost(n, "h" + n, n % 2 == 0 ? "us" : "eu", new TreeMap<>(), 1)
+                    : ScenarioHost.plain(n))
             .toList();
     long faultsEnd = FIRST_FAULT_MILLIS + size.stepped(20 * SECOND, 90 * SECOND, SECOND);
     long duration = faultsEnd + size.stepped(0, 20 * SECOND, SECOND);

@@ -64,11 +64,8 @@ final class SwarmFeatures {
   }
 
   private void endpoints() {
-    work.removeIf(
-        w ->
-            w instanceof Work.Attach a
-                && a.network().equals(network.name())
-                && a.hosts().isEmpty());
+    work.removeIf(w ->
+        w instanceof Work.Attach a && a.network().equals(network.name()) && a.hosts().isEmpty());
     for (String app : APPS) {
       work.add(
           new Work.Attach(

@@ -62,10 +62,9 @@ public record TimeBounds(
   private static TimeBounds of(Values values, int hosts) {
     return new TimeBounds(
         values.added(v -> v.max("gossip.probeInterval") * probesToDetect(v, hosts)),
-        values.added(
-            v ->
-                GOSSIP_ROUNDS * v.max("gossip.gossipInterval")
-                    + SYNC_ROUNDS * v.max("gossip.syncInterval")),
+        values.added(v ->
+            GOSSIP_ROUNDS * v.max("gossip.gossipInterval")
+                + SYNC_ROUNDS * v.max("gossip.syncInterval")),
         values.added(v -> v.max("gossip.superseded"))
             + values.added(v -> v.max("gossip.leaveLinger")),
         values.added(v -> v.max("gossip.reconnectMax") + v.max("gossip.deadProbeMax")),

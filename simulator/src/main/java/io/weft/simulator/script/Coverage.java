@@ -34,12 +34,11 @@ final class Coverage {
                 Collectors.partitioningBy(
                     allowed::contains, Collectors.mapping(Action::name, Collectors.joining(", "))));
     List<String> parts = new ArrayList<>();
-    missing.forEach(
-        (wanted, kinds) -> {
-          if (!kinds.isEmpty()) {
-            parts.add(kinds + (wanted ? TOO_FEW_SEEDS : " (excluded by the test)"));
-          }
-        });
+    missing.forEach((wanted, kinds) -> {
+      if (!kinds.isEmpty()) {
+        parts.add(kinds + (wanted ? TOO_FEW_SEEDS : " (excluded by the test)"));
+      }
+    });
     if (swarmPossible && !swarmAllowed) {
       parts.add("swarm faults (naming the kinds turns them off: use randomFaultsExcept)");
     } else if (swarmPossible && !swarmUsed) {

@@ -104,9 +104,8 @@ public final class FaultInjector {
 
   private List<Span> active(String kind, Integer... hosts) {
     return spans.stream()
-        .filter(
-            span ->
-                span.untilNanos < 0 && span.kind.equals(kind) && span.hosts.equals(List.of(hosts)))
+        .filter(span ->
+            span.untilNanos < 0 && span.kind.equals(kind) && span.hosts.equals(List.of(hosts)))
         .toList();
   }
 

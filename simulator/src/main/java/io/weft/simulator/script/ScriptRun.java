@@ -63,15 +63,14 @@ public final class ScriptRun<T extends Testbed> {
     this.swarmFaults =
         new SwarmFaults(testbed, faults, coverage, plan == null ? null : plan.triggers());
     Journal journal = testbed.stepper().journal();
-    testbed.watch(
-        activity -> {
-          if (activity.step().equals(Activity.DISK_SYNC)) {
-            faults.syncPassed(activity.host());
-          } else {
-            journal.add(activity);
-            swarmFaults.observe(activity);
-          }
-        });
+    testbed.watch(activity -> {
+      if (activity.step().equals(Activity.DISK_SYNC)) {
+        faults.syncPassed(activity.host());
+      } else {
+        journal.add(activity);
+        swarmFaults.observe(activity);
+      }
+    });
   }
 
   public T testbed() {

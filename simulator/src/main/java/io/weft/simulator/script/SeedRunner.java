@@ -162,7 +162,8 @@ public final class SeedRunner<T extends Testbed> {
         Seed %d is not deterministic:
           %s
         Use only the host's clock(), scheduler() and random(), create all state inside run(), \
-        and do not depend on the order of hash tables."""
+        and do not depend on the order of hash tables.\
+        """
             .formatted(outcome.result().seed(), evidence),
         cause);
   }

@@ -44,43 +44,31 @@ final class HostShrinker {
           some(w.hosts(), kept).map(hosts -> w.placed(w.perHost(), hosts));
       case FeatureWork.FailBackends w ->
           some(w.hosts(), kept)
-              .map(
-                  hosts ->
-                      new FeatureWork.FailBackends(
-                          w.atMillis(), w.untilMillis(), w.network(), hosts));
+              .map(hosts ->
+                  new FeatureWork.FailBackends(w.atMillis(), w.untilMillis(), w.network(), hosts));
       case FeatureWork.AdvertiseRoute w ->
           some(w.hosts(), kept)
-              .map(
-                  hosts ->
-                      new FeatureWork.AdvertiseRoute(
-                          w.atMillis(), w.network(), w.subnet(), hosts, w.metric()));
+              .map(hosts ->
+                  new FeatureWork.AdvertiseRoute(
+                      w.atMillis(), w.network(), w.subnet(), hosts, w.metric()));
       case FeatureWork.WithdrawRoute w ->
           some(w.hosts(), kept)
-              .map(
-                  hosts ->
-                      new FeatureWork.WithdrawRoute(w.atMillis(), w.network(), w.subnet(), hosts));
+              .map(hosts ->
+                  new FeatureWork.WithdrawRoute(w.atMillis(), w.network(), w.subnet(), hosts));
       case FeatureWork.DrainBackends w ->
           some(w.hosts(), kept)
-              .map(
-                  hosts ->
-                      new FeatureWork.DrainBackends(w.atMillis(), w.name(), w.network(), hosts));
+              .map(hosts ->
+                  new FeatureWork.DrainBackends(w.atMillis(), w.name(), w.network(), hosts));
       case FeatureWork.DeclareRoute w ->
           some(w.hosts(), kept)
-              .map(
-                  hosts ->
-                      new FeatureWork.DeclareRoute(
-                          w.atMillis(), w.network(), w.subnet(), hosts, w.prune()));
+              .map(hosts ->
+                  new FeatureWork.DeclareRoute(
+                      w.atMillis(), w.network(), w.subnet(), hosts, w.prune()));
       case FeatureWork.DeclareIdentity w ->
           some(w.hosts(), kept)
-              .map(
-                  hosts ->
-                      new FeatureWork.DeclareIdentity(
-                          w.atMillis(),
-                          w.name(),
-                          w.network(),
-                          w.select(),
-                          hosts,
-                          w.lifetimeMillis()));
+              .map(hosts ->
+                  new FeatureWork.DeclareIdentity(
+                      w.atMillis(), w.name(), w.network(), w.select(), hosts, w.lifetimeMillis()));
       case Work.RemoveHost w when !kept.contains(w.host()) -> Optional.empty();
       case Work.SetVoters w when !kept.containsAll(w.hosts()) -> Optional.empty();
       default -> Optional.of(work);
@@ -123,10 +111,8 @@ final class HostShrinker {
     List<Integer> hosts = fault.hosts();
     if (hosts.size() > 1) {
       hosts.forEach(h -> milder.add(fault.withHosts(List.of(h))));
-      hosts.forEach(
-          h ->
-              milder.add(
-                  fault.withHosts(hosts.stream().filter(other -> !other.equals(h)).toList())));
+      hosts.forEach(h ->
+          milder.add(fault.withHosts(hosts.stream().filter(other -> !other.equals(h)).toList())));
     }
     if (fault.effect() instanceof Effect.Crash f && (f.loseUnsynced() || f.tornWrite())) {
       milder.add(fault.withEffect(new Effect.Crash(false, false)));

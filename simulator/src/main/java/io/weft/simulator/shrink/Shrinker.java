@@ -210,20 +210,19 @@ public final class Shrinker {
             .map(w -> ((Work.CreateNetwork) w).name())
             .toList();
     return FeatureReferences.withoutDefects(work).stream()
-        .filter(
-            each ->
-                switch (each) {
-                  case Work.CreateNetwork _ -> true;
-                  case Work.RotateGossipKey _, Work.RotateTunnelKeys _, Work.Write _ -> true;
-                  case Work.RemoveHost _, Work.SetVoters _ -> true;
-                  case Work.Contend _ -> true;
-                  case Work.Attach w -> created.contains(w.network());
-                  case FeatureWork w -> created.contains(w.network());
-                  case Work.Churn w -> created.contains(w.network());
-                  case Work.Traffic w -> created.contains(w.network());
-                  case Work.Move w -> created.contains(w.network());
-                  case Work.RemoveNetwork w -> created.contains(w.name());
-                })
+        .filter(each ->
+            switch (each) {
+              case Work.CreateNetwork _ -> true;
+              case Work.RotateGossipKey _, Work.RotateTunnelKeys _, Work.Write _ -> true;
+              case Work.RemoveHost _, Work.SetVoters _ -> true;
+              case Work.Contend _ -> true;
+              case Work.Attach w -> created.contains(w.network());
+              case FeatureWork w -> created.contains(w.network());
+              case Work.Churn w -> created.contains(w.network());
+              case Work.Traffic w -> created.contains(w.network());
+              case Work.Move w -> created.contains(w.network());
+              case Work.RemoveNetwork w -> created.contains(w.name());
+            })
         .toList();
   }
 

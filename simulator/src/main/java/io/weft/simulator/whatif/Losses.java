@@ -39,13 +39,12 @@ final class Losses {
     zones.forEach((name, hosts) -> losses.add(new Loss("zone", name, hosts, List.of())));
     groups.values().stream()
         .sorted(Comparator.comparing(hosts -> !hasRole(baseline, hosts.getFirst())))
-        .map(
-            hosts ->
-                new Loss(
-                    baseline.relays().contains(hosts.getFirst()) ? "relay" : "host",
-                    hosts.getFirst(),
-                    hosts.subList(0, 1),
-                    hosts.subList(1, hosts.size())))
+        .map(hosts ->
+            new Loss(
+                baseline.relays().contains(hosts.getFirst()) ? "relay" : "host",
+                hosts.getFirst(),
+                hosts.subList(0, 1),
+                hosts.subList(1, hosts.size())))
         .forEach(losses::add);
     return losses;
   }

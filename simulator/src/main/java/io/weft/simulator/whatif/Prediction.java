@@ -20,11 +20,10 @@ public record Prediction(
 
   static final Comparator<Prediction> WORST_FIRST =
       Comparator.comparingInt((Prediction row) -> VERDICTS.indexOf(row.verdict))
-          .thenComparing(
-              (a, b) ->
-                  a.impact == null || b.impact == null
-                      ? 0
-                      : Impact.WORST_FIRST.compare(a.impact, b.impact));
+          .thenComparing((a, b) ->
+              a.impact == null || b.impact == null
+                  ? 0
+                  : Impact.WORST_FIRST.compare(a.impact, b.impact));
 
   static Prediction of(Loss loss, Impact impact) {
     String verdict =

@@ -145,24 +145,22 @@ final class Trial {
 
     Outage total = outage(List.of(), OBSERVED_MILLIS * slowness, true);
     List<Impact.ServiceImpact> services = new ArrayList<>();
-    backends.forEach(
-        (name, left) ->
-            services.add(
-                new Impact.ServiceImpact(
-                    name,
-                    left.size(),
-                    traffic.count(name),
-                    left.isEmpty() ? List.of(total) : outages(name))));
+    backends.forEach((name, left) ->
+        services.add(
+            new Impact.ServiceImpact(
+                name,
+                left.size(),
+                traffic.count(name),
+                left.isEmpty() ? List.of(total) : outages(name))));
     services.removeIf(service -> service.clients().isEmpty());
     services.sort(Comparator.comparing(Impact.ServiceImpact::worst, Outage.WORST_FIRST));
 
     writers.removeAll(lost);
     List<Outage> delayed =
         writers.stream()
-            .filter(
-                host ->
-                    writes.pending().contains(host)
-                        || writes.millis(host) > writesBefore.millis(host) + WRITE_SLACK_MILLIS)
+            .filter(host ->
+                writes.pending().contains(host)
+                    || writes.millis(host) > writesBefore.millis(host) + WRITE_SLACK_MILLIS)
             .map(
                 host -> outage(List.of(host), writes.millis(host), writes.pending().contains(host)))
             .sorted(Outage.WORST_FIRST)
@@ -178,10 +176,8 @@ final class Trial {
   private List<Outage> outages(@Nullable String service) {
     return failedMillis.entrySet().stream()
         .filter(failed -> Objects.equals(failed.getKey().service(), service))
-        .map(
-            failed ->
-                outage(
-                    failed.getKey().hosts(), failed.getValue(), failing.contains(failed.getKey())))
+        .map(failed ->
+            outage(failed.getKey().hosts(), failed.getValue(), failing.contains(failed.getKey())))
         .sorted(Outage.WORST_FIRST)
         .toList();
   }

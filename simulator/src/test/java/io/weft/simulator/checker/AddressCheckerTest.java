@@ -185,11 +185,10 @@ class AddressCheckerTest {
     assertThat(verdict.outcome()).isEqualTo(Outcome.INVALID);
     assertThat(verdict.violations())
         .singleElement()
-        .satisfies(
-            violation -> {
-              assertThat(violation.invariant()).isEqualTo(invariant);
-              assertThat(violation.detail()).isEqualTo(detail);
-            });
+        .satisfies(violation -> {
+          assertThat(violation.invariant()).isEqualTo(invariant);
+          assertThat(violation.detail()).isEqualTo(detail);
+        });
   }
 
   @Test

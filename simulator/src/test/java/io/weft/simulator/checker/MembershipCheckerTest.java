@@ -152,11 +152,10 @@ class MembershipCheckerTest {
     Verdict verdict = checker.check(script.history());
     assertThat(verdict.outcome()).isEqualTo(Outcome.INVALID);
     assertThat(verdict.violations())
-        .anySatisfy(
-            violation -> {
-              assertThat(violation.invariant()).isEqualTo(invariant);
-              assertThat(violation.detail()).isEqualTo(detail);
-            });
+        .anySatisfy(violation -> {
+          assertThat(violation.invariant()).isEqualTo(invariant);
+          assertThat(violation.detail()).isEqualTo(detail);
+        });
   }
 
   /** Writes histories of the three hosts a, b and c, at whole seconds. */

@@ -105,24 +105,18 @@ class BlockingCodeTest {
         cluster -> {
           List<Integer> received = new ArrayList<>();
           var nodes =
-              cluster.deploy(
-                  host -> {
-                    Membership m = host.membership().start();
-                    m.handle("copy", r -> completedFuture(new byte[] {(byte) host.number()}));
-                    m.handle(
-                        "put",
-                        r ->
-                            completedFuture(
-                                m.request(r.from(), "copy", EMPTY, ofSeconds(1)).join()));
-                    m.answer("get", q -> m.request(q.from(), "put", EMPTY, ofSeconds(1)).join());
-                    m.listen(
-                        e ->
-                            received.add(
-                                (int)
-                                    m.request(m.self().id(), "put", EMPTY, ofSeconds(1))
-                                        .join()[0]));
-                    return m;
-                  });
+              cluster.deploy(host -> {
+                Membership m = host.membership().start();
+                m.handle("copy", r -> completedFuture(new byte[] {(byte) host.number()}));
+                m.handle(
+                    "put",
+                    r -> completedFuture(m.request(r.from(), "copy", EMPTY, ofSeconds(1)).join()));
+                m.answer("get", q -> m.request(q.from(), "put", EMPTY, ofSeconds(1)).join());
+                m.listen(e ->
+                    received.add(
+                        (int) m.request(m.self().id(), "put", EMPTY, ofSeconds(1)).join()[0]));
+                return m;
+              });
           cluster.advance(ofSeconds(10));
           assertThat(received).contains(1, 2);
           var other = nodes.on(2).self().id();
@@ -142,23 +136,21 @@ class BlockingCodeTest {
         cluster -> {
           List<String> log = new ArrayList<>();
           var nodes =
-              cluster.deploy(
-                  host -> {
-                    Membership m = host.membership().start();
-                    m.handle(
-                        "slow",
-                        _ -> {
-                          fork(
-                              () -> {
-                                m.leave();
-                                log.add("left");
-                              });
-                          unchecked(() -> Thread.sleep(2_000)).run();
-                          log.add("handled");
-                          return completedFuture(EMPTY);
-                        });
-                    return m;
-                  });
+              cluster.deploy(host -> {
+                Membership m = host.membership().start();
+                m.handle(
+                    "slow",
+                    _ -> {
+                      fork(() -> {
+                        m.leave();
+                        log.add("left");
+                      });
+                      unchecked(() -> Thread.sleep(2_000)).run();
+                      log.add("handled");
+                      return completedFuture(EMPTY);
+                    });
+                return m;
+              });
           cluster.advance(ofSeconds(3));
           nodes.on(1).request(nodes.on(2).self().id(), "slow", EMPTY, ofSeconds(5)).join();
           cluster.await("host 2 has left", ofSeconds(9), () -> log.size() == 2);
@@ -205,15 +197,14 @@ class BlockingCodeTest {
               host -> {
                 long start = host.clock().millis();
                 for (Code wait : waits) {
-                  fork(
-                      () -> {
-                        try {
-                          wait.run();
-                          waited.add(host.clock().millis() - start);
-                        } catch (TimeoutException e) {
-                          waited.add(host.clock().millis() - start);
-                        }
-                      });
+                  fork(() -> {
+                    try {
+                      wait.run();
+                      waited.add(host.clock().millis() - start);
+                    } catch (TimeoutException e) {
+                      waited.add(host.clock().millis() - start);
+                    }
+                  });
                 }
                 return host;
               },
@@ -243,16 +234,15 @@ class BlockingCodeTest {
   }
 
   private static Runnable slow(Consumer<Object> note) {
-    return unchecked(
-        () -> {
-          try {
-            Thread.sleep(3_000);
-          } catch (InterruptedException e) {
-            note.accept("interrupted");
-            throw e;
-          }
-          note.accept("done");
-        });
+    return unchecked(() -> {
+      try {
+        Thread.sleep(3_000);
+      } catch (InterruptedException e) {
+        note.accept("interrupted");
+        throw e;
+      }
+      note.accept("done");
+    });
   }
 
   @Test
@@ -335,24 +325,22 @@ class BlockingCodeTest {
         cluster -> {
           int[] count = {0};
           var nodes =
-              cluster.deploy(
-                  host -> {
-                    Membership m = host.membership().start();
-                    Code increment =
-                        () -> {
-                          int read = count[0];
-                          Thread.sleep(1);
-                          count[0] = read + 1;
-                        };
-                    m.handle(
-                        "add",
-                        _ -> {
-                          unchecked(() -> synced(synchronize ? count : new Object(), increment))
-                              .run();
-                          return completedFuture(EMPTY);
-                        });
-                    return m;
-                  });
+              cluster.deploy(host -> {
+                Membership m = host.membership().start();
+                Code increment =
+                    () -> {
+                      int read = count[0];
+                      Thread.sleep(1);
+                      count[0] = read + 1;
+                    };
+                m.handle(
+                    "add",
+                    _ -> {
+                      unchecked(() -> synced(synchronize ? count : new Object(), increment)).run();
+                      return completedFuture(EMPTY);
+                    });
+                return m;
+              });
           cluster.advance(ofSeconds(3));
           nodes.on(1).request(nodes.on(2).self().id(), "add", EMPTY, ofSeconds(1));
           cluster.advance(ofMillis(cluster.random().nextInt(9)));
@@ -389,11 +377,10 @@ class BlockingCodeTest {
                   Object own = new Object();
                   for (Code wait :
                       List.<Code>of(() -> Thread.sleep(9_000), () -> synced(own, own::wait))) {
-                    pool.execute(
-                        () -> {
-                          assertThatThrownBy(wait::run).isInstanceOf(InterruptedException.class);
-                          log.add("interrupted");
-                        });
+                    pool.execute(() -> {
+                      assertThatThrownBy(wait::run).isInstanceOf(InterruptedException.class);
+                      log.add("interrupted");
+                    });
                   }
                   Thread.sleep(100);
                   pool.shutdownNow();
@@ -416,19 +403,18 @@ class BlockingCodeTest {
           int[] turn = {0};
           List<Code> players = new ArrayList<>();
           for (int player : List.of(0, 1, 2)) {
-            players.add(
-                () -> {
-                  synchronized (turn) {
-                    while (turn[0] < 600) {
-                      if (turn[0] % 3 == player) {
-                        turn[0]++;
-                        turn.notifyAll();
-                        Thread.sleep(2);
-                      }
-                      turn.wait(1);
-                    }
+            players.add(() -> {
+              synchronized (turn) {
+                while (turn[0] < 600) {
+                  if (turn[0] % 3 == player) {
+                    turn[0]++;
+                    turn.notifyAll();
+                    Thread.sleep(2);
                   }
-                });
+                  turn.wait(1);
+                }
+              }
+            });
           }
           forkAll(cluster, players.toArray(Code[]::new));
           cluster.await("all turns are taken", ofSeconds(9), () -> turn[0] == 600);
@@ -440,21 +426,20 @@ class BlockingCodeTest {
     Object shared = new Object();
     var waiter = new CompletableFuture<Thread>();
     var test =
-        new FutureTask<>(
-            () ->
-                run(
-                    1,
-                    cluster -> {
-                      List<String> log = new ArrayList<>();
-                      forkAll(
-                          cluster,
-                          () -> {
-                            waiter.complete(Thread.currentThread());
-                            synced(shared, () -> log.add("entered"));
-                          });
-                      cluster.advance(ofMillis(1));
-                      assertThat(log).hasSize(1);
-                    }));
+        new FutureTask<>(() ->
+            run(
+                1,
+                cluster -> {
+                  List<String> log = new ArrayList<>();
+                  forkAll(
+                      cluster,
+                      () -> {
+                        waiter.complete(Thread.currentThread());
+                        synced(shared, () -> log.add("entered"));
+                      });
+                  cluster.advance(ofMillis(1));
+                  assertThat(log).hasSize(1);
+                }));
     synchronized (shared) {
       Thread.ofPlatform().start(test);
       while (waiter.join().getState() != Thread.State.BLOCKED) {
@@ -470,13 +455,12 @@ class BlockingCodeTest {
         1,
         cluster -> {
           var pools =
-              cluster.deploy(
-                  _ -> {
-                    // The entry point may wait for the threads that it starts.
-                    var pool = Executors.newVirtualThreadPerTaskExecutor();
-                    assertThat(pool.submit(() -> 7).get()).isEqualTo(7);
-                    return pool;
-                  });
+              cluster.deploy(_ -> {
+                // The entry point may wait for the threads that it starts.
+                var pool = Executors.newVirtualThreadPerTaskExecutor();
+                assertThat(pool.submit(() -> 7).get()).isEqualTo(7);
+                return pool;
+              });
           List<Integer> woke = new ArrayList<>();
           for (int host : cluster.hosts()) {
             Callable<Boolean> nap =
@@ -501,15 +485,14 @@ class BlockingCodeTest {
         cluster ->
             assertThat(
                     cluster
-                        .deploy(
-                            _ -> {
-                              fork(() -> Thread.sleep(500)).join();
-                              Thread polled = fork(() -> Thread.sleep(5));
-                              while (polled.isAlive()) {
-                                Thread.sleep(1);
-                              }
-                              return polled;
-                            })
+                        .deploy(_ -> {
+                          fork(() -> Thread.sleep(500)).join();
+                          Thread polled = fork(() -> Thread.sleep(5));
+                          while (polled.isAlive()) {
+                            Thread.sleep(1);
+                          }
+                          return polled;
+                        })
                         .running())
                 .hasSize(2)
                 .noneMatch(Thread::isAlive));
@@ -582,21 +565,20 @@ class BlockingCodeTest {
     List<Throwable> errors = new ArrayList<>();
     Simulation.members(1)
         .reports(reports)
-        .run(
-            cluster -> {
-              Object monitor = new Object();
-              Code timed =
-                  () -> {
-                    long start = System.nanoTime();
-                    try {
-                      synced(monitor, monitor::wait);
-                    } finally {
-                      errors.add(catchThrowable(() -> Duration.ofNanos(System.nanoTime() - start)));
-                    }
-                  };
-              forkAll(cluster, timed);
-              cluster.advance(ofSeconds(1));
-            });
+        .run(cluster -> {
+          Object monitor = new Object();
+          Code timed =
+              () -> {
+                long start = System.nanoTime();
+                try {
+                  synced(monitor, monitor::wait);
+                } finally {
+                  errors.add(catchThrowable(() -> Duration.ofNanos(System.nanoTime() - start)));
+                }
+              };
+          forkAll(cluster, timed);
+          cluster.advance(ofSeconds(1));
+        });
     assertThat(errors).containsOnlyNulls();
   }
 
@@ -707,10 +689,9 @@ class BlockingCodeTest {
                 () ->
                     Executors.newVirtualThreadPerTaskExecutor()
                         .submit(() -> assertThat("unread").isEmpty()));
-    failures.forEach(
-        (message, code) ->
-            assertThatThrownBy(() -> run(1, cluster -> forkAll(cluster, code)))
-                .hasMessageContaining(message));
+    failures.forEach((message, code) ->
+        assertThatThrownBy(() -> run(1, cluster -> forkAll(cluster, code)))
+            .hasMessageContaining(message));
   }
 
   @Test
@@ -719,23 +700,21 @@ class BlockingCodeTest {
       Simulation.members(2)
           .reports(reports)
           .allow(getClass().getName())
-          .run(
-              cluster -> {
-                var timedOut = new CompletableFuture<>();
-                forkAll(
-                    cluster,
-                    () -> {
-                      try (var socket =
-                          new Socket(server.getInetAddress(), server.getLocalPort())) {
-                        socket.setSoTimeout(20);
-                        timedOut.complete(socket.getInputStream().read());
-                      } catch (SocketTimeoutException e) {
-                        timedOut.complete(true);
-                      }
-                    });
-                cluster.advance(ofMillis(1));
-                assertThat(timedOut).isCompletedWithValue(true);
-              });
+          .run(cluster -> {
+            var timedOut = new CompletableFuture<>();
+            forkAll(
+                cluster,
+                () -> {
+                  try (var socket = new Socket(server.getInetAddress(), server.getLocalPort())) {
+                    socket.setSoTimeout(20);
+                    timedOut.complete(socket.getInputStream().read());
+                  } catch (SocketTimeoutException e) {
+                    timedOut.complete(true);
+                  }
+                });
+            cluster.advance(ofMillis(1));
+            assertThat(timedOut).isCompletedWithValue(true);
+          });
     }
   }
 }

@@ -156,20 +156,17 @@ class DefaultFaultsTest {
     assertFound(
         cluster -> {
           Map<Integer, Duration> written = new HashMap<>();
-          cluster.deploy(
-              host -> {
-                Duration last = written.getOrDefault(host.number(), ofSeconds(-1));
-                assertThat(cluster.elapsed().minus(last).toMillis())
-                    .as("the gap")
-                    .isGreaterThan(60);
-                return every(
-                    host,
-                    4_000,
-                    () -> {
-                      Files.writeString(host.disk().resolve("vote"), "yes");
-                      written.put(host.number(), cluster.elapsed());
-                    });
-              });
+          cluster.deploy(host -> {
+            Duration last = written.getOrDefault(host.number(), ofSeconds(-1));
+            assertThat(cluster.elapsed().minus(last).toMillis()).as("the gap").isGreaterThan(60);
+            return every(
+                host,
+                4_000,
+                () -> {
+                  Files.writeString(host.disk().resolve("vote"), "yes");
+                  written.put(host.number(), cluster.elapsed());
+                });
+          });
         },
         "the gap.*crash \\{hosts: \\[\\d]}, after h\\d's disk write");
   }

@@ -60,14 +60,13 @@ class DirectRequestTest {
     Simulation.members(3)
         .seeds(Tries.of(seeds))
         .reports(reports)
-        .run(
-            cluster -> {
-              delivered.clear();
-              members = cluster.deploy(this::serve);
-              ids = members.running().stream().map(member -> member.self().id()).toList();
-              cluster.advance(settle);
-              script.run(cluster);
-            });
+        .run(cluster -> {
+          delivered.clear();
+          members = cluster.deploy(this::serve);
+          ids = members.running().stream().map(member -> member.self().id()).toList();
+          cluster.advance(settle);
+          script.run(cluster);
+        });
   }
 
   /** Starts after the links to the seeds have closed. */
@@ -92,17 +91,16 @@ class DirectRequestTest {
 
   @Test
   void requestOnAnOpenLinkTakesOneRoundTrip() {
-    run(
-        cluster -> {
-          cluster.delay(2, ofMillis(50));
-          request(1, 2, "echo", SMALL).join();
-          cluster.advance(Duration.ofMinutes(2));
-          for (int from : new int[] {1, 2, 1}) {
-            Duration start = cluster.elapsed();
-            assertThat(request(from, 3 - from, "echo", SMALL).join()).isEqualTo(SMALL);
-            assertThat(cluster.elapsed().minus(start)).isBetween(ofMillis(90), ofMillis(115));
-          }
-        });
+    run(cluster -> {
+      cluster.delay(2, ofMillis(50));
+      request(1, 2, "echo", SMALL).join();
+      cluster.advance(Duration.ofMinutes(2));
+      for (int from : new int[] {1, 2, 1}) {
+        Duration start = cluster.elapsed();
+        assertThat(request(from, 3 - from, "echo", SMALL).join()).isEqualTo(SMALL);
+        assertThat(cluster.elapsed().minus(start)).isBetween(ofMillis(90), ofMillis(115));
+      }
+    });
   }
 
   @Test
@@ -152,31 +150,29 @@ class DirectRequestTest {
 
   @Test
   void failureSaysWhetherTheRequestMayHaveBeenDelivered() {
-    run(
-        cluster -> {
-          assertFails(request(1, 2, "unknown", SMALL), Reason.NO_HANDLER, false);
-          assertFails(request(1, 2, "never", SMALL), Reason.TIMEOUT, true);
-          cluster.partition(3);
-          assertFails(request(1, 3, "echo", SMALL), Reason.TIMEOUT, false);
-          var open = request(1, 2, "never", SMALL);
-          cluster.advance(ofMillis(100));
-          members.on(2).close();
-          assertFails(open, Reason.LINK_LOST, true);
-          assertFails(request(1, 2, "echo", SMALL), Reason.UNREACHABLE, false);
-        });
+    run(cluster -> {
+      assertFails(request(1, 2, "unknown", SMALL), Reason.NO_HANDLER, false);
+      assertFails(request(1, 2, "never", SMALL), Reason.TIMEOUT, true);
+      cluster.partition(3);
+      assertFails(request(1, 3, "echo", SMALL), Reason.TIMEOUT, false);
+      var open = request(1, 2, "never", SMALL);
+      cluster.advance(ofMillis(100));
+      members.on(2).close();
+      assertFails(open, Reason.LINK_LOST, true);
+      assertFails(request(1, 2, "echo", SMALL), Reason.UNREACHABLE, false);
+    });
   }
 
   @Test
   void restartedMemberIsReachedWithoutWaitingForTheBackoff() {
-    run(
-        cluster -> {
-          request(1, 2, "echo", SMALL).join();
-          cluster.crash(2);
-          cluster.advance(Duration.ofMinutes(5));
-          cluster.restart(2);
-          assertThat(members.on(1).request(ids.get(1), "echo", SMALL, ofMillis(300)).join())
-              .isEqualTo(SMALL);
-        });
+    run(cluster -> {
+      request(1, 2, "echo", SMALL).join();
+      cluster.crash(2);
+      cluster.advance(Duration.ofMinutes(5));
+      cluster.restart(2);
+      assertThat(members.on(1).request(ids.get(1), "echo", SMALL, ofMillis(300)).join())
+          .isEqualTo(SMALL);
+    });
   }
 
   @Test
@@ -225,24 +221,22 @@ class DirectRequestTest {
 
   @Test
   void queryHandlerForwardsEvenAfterManyStagesNeverCompleted() {
-    run(
-        _ -> {
-          members
-              .on(2)
-              .answerAsync(
-                  "put",
-                  query ->
-                      query.payload().length == 0
-                          ? new CompletableFuture<>()
-                          : request(2, 3, "echo", query.payload()));
-          QueryFilter second = new QueryFilter(new TreeSet<>(Set.of(ids.get(1))), new TreeMap<>());
-          for (int i = 0; i < 80; i++) {
-            assertThat(
-                    members.on(1).query("put", new byte[0], second, ofSeconds(1)).join().answers())
-                .isZero();
-          }
-          var result = members.on(1).query("put", SMALL, second, TIMEOUT).join();
-          assertThat(result.responses().getFirst().answer()).isEqualTo(SMALL);
-        });
+    run(_ -> {
+      members
+          .on(2)
+          .answerAsync(
+              "put",
+              query ->
+                  query.payload().length == 0
+                      ? new CompletableFuture<>()
+                      : request(2, 3, "echo", query.payload()));
+      QueryFilter second = new QueryFilter(new TreeSet<>(Set.of(ids.get(1))), new TreeMap<>());
+      for (int i = 0; i < 80; i++) {
+        assertThat(members.on(1).query("put", new byte[0], second, ofSeconds(1)).join().answers())
+            .isZero();
+      }
+      var result = members.on(1).query("put", SMALL, second, TIMEOUT).join();
+      assertThat(result.responses().getFirst().answer()).isEqualTo(SMALL);
+    });
   }
 }

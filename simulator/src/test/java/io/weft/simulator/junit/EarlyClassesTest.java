@@ -33,13 +33,11 @@ class EarlyClassesTest {
         read(); // the JIT replaces the clock calls with intrinsics
       }
       Simulation.members(1)
-          .run(
-              cluster -> {
-                cluster.advance(ofSeconds(7));
-                long[] values = cluster.deploy(_ -> read()).on(1);
-                System.out.printf(
-                    "read %d %d, %d %d%n", values[0], values[1], values[2], values[3]);
-              });
+          .run(cluster -> {
+            cluster.advance(ofSeconds(7));
+            long[] values = cluster.deploy(_ -> read()).on(1);
+            System.out.printf("read %d %d, %d %d%n", values[0], values[1], values[2], values[3]);
+          });
     }
   }
 

@@ -36,20 +36,18 @@ class EscapesTest {
     Simulation.members(1)
         .reports(reports)
         .allow(allowed)
-        .run(
-            cluster ->
-                cluster
-                    .deploy(
-                        // The future of a Callable hides exceptions.
-                        host ->
-                            host.scheduler()
-                                .submit(
-                                    () -> {
-                                      service.run(host);
-                                      return 0;
-                                    }))
-                    .on(1)
-                    .get());
+        .run(cluster ->
+            cluster
+                .deploy(
+                    // The future of a Callable hides exceptions.
+                    host ->
+                        host.scheduler()
+                            .submit(() -> {
+                              service.run(host);
+                              return 0;
+                            }))
+                .on(1)
+                .get());
   }
 
   private void rejects(String reason, Simulation.Script<Host> service) {
@@ -114,13 +112,12 @@ class EscapesTest {
   @Test
   void theStringOfASimulatedPathNamesNoRealFile() {
     rejects("real disk", host -> new FileOutputStream(host.disk() + "/log").close());
-    run(
-        host -> {
-          Path log = host.disk().resolve("log");
-          assertThat(log.toString()).isEqualTo(host.disk() + "/log");
-          assertThat((Object) host.disk().resolve(log.toString())).isEqualTo(log);
-          assertThat(new File(host.disk().toString()).getPath()).startsWith("/dev/null/");
-        });
+    run(host -> {
+      Path log = host.disk().resolve("log");
+      assertThat(log.toString()).isEqualTo(host.disk() + "/log");
+      assertThat((Object) host.disk().resolve(log.toString())).isEqualTo(log);
+      assertThat(new File(host.disk().toString()).getPath()).startsWith("/dev/null/");
+    });
   }
 
   @Test
@@ -138,16 +135,14 @@ class EscapesTest {
   @Test
   void aDirectCallOfTheServiceIsCheckedButTheScriptIsNot() {
     Path file = real.resolve("store");
-    assertThatThrownBy(
-            () ->
-                Simulation.members(1)
-                    .reports(reports)
-                    .run(
-                        cluster -> {
-                          Store store = cluster.deploy(_ -> new Store(file)).on(1);
-                          Files.writeString(file, "script");
-                          store.put("service");
-                        }))
+    assertThatThrownBy(() ->
+            Simulation.members(1)
+                .reports(reports)
+                .run(cluster -> {
+                  Store store = cluster.deploy(_ -> new Store(file)).on(1);
+                  Files.writeString(file, "script");
+                  store.put("service");
+                }))
         .hasMessageContainingAll("real disk", " at EscapesTest.java:");
     assertThat(file).hasContent("script");
   }

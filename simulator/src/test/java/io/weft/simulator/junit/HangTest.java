@@ -42,25 +42,22 @@ class HangTest {
       Simulation.members(1)
           .seed(41)
           .seeds(2)
-          .run(
-              cluster -> {
-                if (test.getName().endsWith("(seed 42)")) {
-                  switch (args[0]) {
-                    case "until input" -> awaitInput();
-                    case "on a pipe" -> readPipe();
-                    case "in a handler" -> cluster.deploy(Hanging::callHandler);
-                    default ->
-                        cluster.deploy(
-                            host ->
-                                host.scheduler()
-                                    .schedule(() -> hang(args[0]), 0, TimeUnit.SECONDS));
-                  }
-                } else if (args[0].equals("until input") && !started) {
-                  started = true;
-                  startSlowly();
-                }
-                cluster.advance(Duration.ofSeconds(1));
-              });
+          .run(cluster -> {
+            if (test.getName().endsWith("(seed 42)")) {
+              switch (args[0]) {
+                case "until input" -> awaitInput();
+                case "on a pipe" -> readPipe();
+                case "in a handler" -> cluster.deploy(Hanging::callHandler);
+                default ->
+                    cluster.deploy(host ->
+                        host.scheduler().schedule(() -> hang(args[0]), 0, TimeUnit.SECONDS));
+              }
+            } else if (args[0].equals("until input") && !started) {
+              started = true;
+              startSlowly();
+            }
+            cluster.advance(Duration.ofSeconds(1));
+          });
     }
 
     private static CompletableFuture<byte[]> callHandler(Host host) throws IOException {

@@ -50,11 +50,10 @@ class HistoryTest {
       int value = i;
       History.Call write = history.write("k", value);
       History.Call read = history.read("k");
-      stalled.add(
-          () -> {
-            register[0] = value;
-            write.ok(null);
-          });
+      stalled.add(() -> {
+        register[0] = value;
+        write.ok(null);
+      });
       stalled.add(() -> read.ok(register[0]));
     }
     Collections.shuffle(stalled, new Random(1));

@@ -53,27 +53,25 @@ class HostDiskTest {
     Set<String> seen = new TreeSet<>();
     Simulation.members(1)
         .seeds(100)
-        .run(
-            cluster -> {
-              Path disk = cluster.deploy(Host::disk).on(1);
-              writes.to(disk);
-              cluster.restart(1);
-              String survived = contents(disk.resolve("f"));
-              cluster.restart(1);
-              assertThat(contents(disk.resolve("f"))).isEqualTo(survived);
-              seen.add(survived);
-            });
+        .run(cluster -> {
+          Path disk = cluster.deploy(Host::disk).on(1);
+          writes.to(disk);
+          cluster.restart(1);
+          String survived = contents(disk.resolve("f"));
+          cluster.restart(1);
+          assertThat(contents(disk.resolve("f"))).isEqualTo(survived);
+          seen.add(survived);
+        });
     return seen;
   }
 
   @Test
   void anUnsyncedAppendIsLostTornOrKept() {
     assertThat(
-            outcomes(
-                disk -> {
-                  force(Files.writeString(disk.resolve("f"), "old"));
-                  Files.writeString(disk.resolve("f"), "ab", APPEND);
-                }))
+            outcomes(disk -> {
+              force(Files.writeString(disk.resolve("f"), "old"));
+              Files.writeString(disk.resolve("f"), "ab", APPEND);
+            }))
         .containsExactlyInAnyOrder("old", "olda", "oldab", "old\0\0");
   }
 
@@ -90,11 +88,10 @@ class HostDiskTest {
     assertThat(outcomes(disk -> replace(disk, false))).contains("old", "", "new");
     assertThat(outcomes(disk -> replace(disk, true))).containsExactly("new", "old");
     assertThat(
-            outcomes(
-                disk -> {
-                  replace(disk, true);
-                  force(disk);
-                }))
+            outcomes(disk -> {
+              replace(disk, true);
+              force(disk);
+            }))
         .containsExactly("new");
   }
 
@@ -112,19 +109,18 @@ class HostDiskTest {
     Set<Set<String>> seen = new LinkedHashSet<>();
     Simulation.members(1)
         .seeds(100)
-        .run(
-            cluster -> {
-              Path disk = cluster.deploy(Host::disk).on(1);
-              Files.createFile(disk.resolve("a"));
-              Files.createFile(disk.resolve("b"));
-              Files.createFile(Files.createDirectory(disk.resolve("d")).resolve("c"));
-              force(disk.resolve("d"));
-              cluster.restart(1);
-              Set<String> names = new TreeSet<>(tree(disk).keySet());
-              assertThat(names).contains("d/c");
-              names.retainAll(Set.of("a", "b"));
-              seen.add(names);
-            });
+        .run(cluster -> {
+          Path disk = cluster.deploy(Host::disk).on(1);
+          Files.createFile(disk.resolve("a"));
+          Files.createFile(disk.resolve("b"));
+          Files.createFile(Files.createDirectory(disk.resolve("d")).resolve("c"));
+          force(disk.resolve("d"));
+          cluster.restart(1);
+          Set<String> names = new TreeSet<>(tree(disk).keySet());
+          assertThat(names).contains("d/c");
+          names.retainAll(Set.of("a", "b"));
+          seen.add(names);
+        });
     assertThat(seen).containsOnly(Set.of(), Set.of("a"), Set.of("b"), Set.of("a", "b"));
   }
 
@@ -133,52 +129,50 @@ class HostDiskTest {
     Set<Integer> counts = new TreeSet<>();
     Simulation.members(1)
         .seeds(30)
-        .run(
-            cluster -> {
-              Path disk = cluster.deploy(Host::disk).on(1);
-              Path file = Files.writeString(disk.resolve("f"), "old");
-              cluster.fillDisk(1);
-              try (FileChannel log = FileChannel.open(file, APPEND)) {
-                ByteBuffer data = UTF_8.encode("abc");
-                Throwable error = catchThrowable(() -> log.write(data));
-                assertThat(error != null).isEqualTo(data.position() == 0);
-                assertThatIOException().isThrownBy(() -> log.write(data)).withMessage(ENOSPC);
-                assertThat(contents(file)).isEqualTo("oldabc".substring(0, 3 + data.position()));
-                counts.add(data.position());
-              }
-              force(Files.writeString(file, "new", WRITE));
-              cluster.restart(1);
-              assertThat(contents(file)).startsWith("new");
-              Files.delete(file);
-              assertThatIOException().isThrownBy(() -> Files.createFile(file)).withMessage(ENOSPC);
-              cluster.repairDisk(1);
-              assertThat(contents(Files.writeString(file, "again"))).isEqualTo("again");
-            });
+        .run(cluster -> {
+          Path disk = cluster.deploy(Host::disk).on(1);
+          Path file = Files.writeString(disk.resolve("f"), "old");
+          cluster.fillDisk(1);
+          try (FileChannel log = FileChannel.open(file, APPEND)) {
+            ByteBuffer data = UTF_8.encode("abc");
+            Throwable error = catchThrowable(() -> log.write(data));
+            assertThat(error != null).isEqualTo(data.position() == 0);
+            assertThatIOException().isThrownBy(() -> log.write(data)).withMessage(ENOSPC);
+            assertThat(contents(file)).isEqualTo("oldabc".substring(0, 3 + data.position()));
+            counts.add(data.position());
+          }
+          force(Files.writeString(file, "new", WRITE));
+          cluster.restart(1);
+          assertThat(contents(file)).startsWith("new");
+          Files.delete(file);
+          assertThatIOException().isThrownBy(() -> Files.createFile(file)).withMessage(ENOSPC);
+          cluster.repairDisk(1);
+          assertThat(contents(Files.writeString(file, "again"))).isEqualTo("again");
+        });
     assertThat(counts).containsExactly(0, 1, 2);
   }
 
   @Test
   void failingWritesLeaveTheDiskReadable() {
     Simulation.members(1)
-        .run(
-            cluster -> {
-              Path disk = cluster.deploy(Host::disk).on(1);
-              Path file = Files.writeString(disk.resolve("f"), "old");
-              cluster.failWrites(1);
-              for (Writes change :
-                  List.<Writes>of(
-                      _ -> Files.writeString(file, "x", WRITE),
-                      _ -> Files.writeString(file, ""),
-                      _ -> Files.delete(file),
-                      _ -> Files.move(file, disk.resolve("g")),
-                      _ -> Files.copy(file, disk.resolve("g")),
-                      _ -> Files.createDirectory(disk.resolve("d")))) {
-                assertThatIOException().isThrownBy(() -> change.to(disk)).withMessage(EIO);
-              }
-              assertThat(tree(disk)).isEqualTo(Map.of("", "directory", "f", "old"));
-              cluster.heal();
-              Files.delete(file);
-            });
+        .run(cluster -> {
+          Path disk = cluster.deploy(Host::disk).on(1);
+          Path file = Files.writeString(disk.resolve("f"), "old");
+          cluster.failWrites(1);
+          for (Writes change :
+              List.<Writes>of(
+                  _ -> Files.writeString(file, "x", WRITE),
+                  _ -> Files.writeString(file, ""),
+                  _ -> Files.delete(file),
+                  _ -> Files.move(file, disk.resolve("g")),
+                  _ -> Files.copy(file, disk.resolve("g")),
+                  _ -> Files.createDirectory(disk.resolve("d")))) {
+            assertThatIOException().isThrownBy(() -> change.to(disk)).withMessage(EIO);
+          }
+          assertThat(tree(disk)).isEqualTo(Map.of("", "directory", "f", "old"));
+          cluster.heal();
+          Files.delete(file);
+        });
   }
 
   @Test
@@ -186,17 +180,16 @@ class HostDiskTest {
     Set<String> seen = new TreeSet<>();
     Simulation.members(1)
         .seeds(20)
-        .run(
-            cluster -> {
-              Path file = Files.writeString(cluster.deploy(Host::disk).on(1).resolve("f"), "a");
-              cluster.failSyncs(1);
-              assertThatIOException().isThrownBy(() -> force(file)).withMessage(EIO);
-              cluster.repairDisk(1);
-              force(Files.writeString(file, "b", APPEND));
-              assertThat(contents(file)).isEqualTo("ab");
-              cluster.restart(1);
-              seen.add(contents(file));
-            });
+        .run(cluster -> {
+          Path file = Files.writeString(cluster.deploy(Host::disk).on(1).resolve("f"), "a");
+          cluster.failSyncs(1);
+          assertThatIOException().isThrownBy(() -> force(file)).withMessage(EIO);
+          cluster.repairDisk(1);
+          force(Files.writeString(file, "b", APPEND));
+          assertThat(contents(file)).isEqualTo("ab");
+          cluster.restart(1);
+          seen.add(contents(file));
+        });
     assertThat(seen).containsOnly("ab", "\0b");
   }
 
@@ -204,20 +197,19 @@ class HostDiskTest {
   void anyCrashLeavesAConsistentTree() {
     Simulation.members(1)
         .seeds(Tries.of(30))
-        .run(
-            cluster -> {
-              Path disk = cluster.deploy(Host::disk).on(1);
-              for (int step = 1; step <= 200; step++) {
-                Throwable error = catchThrowable(() -> randomOperation(cluster.random()).to(disk));
-                assertThat(error == null || error instanceof IOException).as("%s", error).isTrue();
-                if (step % 20 == 0) {
-                  cluster.restart(1);
-                  Map<String, String> survived = tree(disk);
-                  cluster.restart(1);
-                  assertThat(tree(disk)).isEqualTo(survived);
-                }
-              }
-            });
+        .run(cluster -> {
+          Path disk = cluster.deploy(Host::disk).on(1);
+          for (int step = 1; step <= 200; step++) {
+            Throwable error = catchThrowable(() -> randomOperation(cluster.random()).to(disk));
+            assertThat(error == null || error instanceof IOException).as("%s", error).isTrue();
+            if (step % 20 == 0) {
+              cluster.restart(1);
+              Map<String, String> survived = tree(disk);
+              cluster.restart(1);
+              assertThat(tree(disk)).isEqualTo(survived);
+            }
+          }
+        });
   }
 
   @Test
@@ -225,32 +217,30 @@ class HostDiskTest {
     Set<String> seen = new TreeSet<>();
     Simulation.members(2)
         .seeds(20)
-        .run(
-            cluster -> {
-              List<Host> hosts = cluster.deploy(host -> host).running();
-              List<String> finished = new ArrayList<>();
-              cluster.crashAtSync(2);
-              cluster.heal();
-              cluster.crashAtSync(1);
-              for (Host host : hosts) {
-                var _ =
-                    host.scheduler()
-                        .submit(
-                            () -> {
-                              try {
-                                force(Files.writeString(host.disk().resolve("f"), "a"));
-                                return finished.add(host.name());
-                              } finally {
-                                Files.createFile(host.disk().resolve("cleanup"));
-                              }
-                            });
-              }
-              cluster.advance(ofSeconds(1));
-              assertThat(cluster.running()).containsExactly(2);
-              assertThat(finished).containsExactly("h2");
-              assertThat(hosts.getFirst().disk().resolve("cleanup")).doesNotExist();
-              seen.add(contents(hosts.getFirst().disk().resolve("f")));
-            });
+        .run(cluster -> {
+          List<Host> hosts = cluster.deploy(host -> host).running();
+          List<String> finished = new ArrayList<>();
+          cluster.crashAtSync(2);
+          cluster.heal();
+          cluster.crashAtSync(1);
+          for (Host host : hosts) {
+            var _ =
+                host.scheduler()
+                    .submit(() -> {
+                      try {
+                        force(Files.writeString(host.disk().resolve("f"), "a"));
+                        return finished.add(host.name());
+                      } finally {
+                        Files.createFile(host.disk().resolve("cleanup"));
+                      }
+                    });
+          }
+          cluster.advance(ofSeconds(1));
+          assertThat(cluster.running()).containsExactly(2);
+          assertThat(finished).containsExactly("h2");
+          assertThat(hosts.getFirst().disk().resolve("cleanup")).doesNotExist();
+          seen.add(contents(hosts.getFirst().disk().resolve("f")));
+        });
     assertThat(seen).contains("absent", "");
   }
 
@@ -258,24 +248,23 @@ class HostDiskTest {
   void syncedFilesMatchARealFileSystem(@TempDir Path temporary) {
     Simulation.members(1)
         .seeds(Tries.of(20))
-        .run(
-            cluster -> {
-              Path real = Files.createTempDirectory(temporary, "run");
-              Path disk = cluster.deploy(Host::disk).on(1);
-              for (int step = 0; step < 200; step++) {
-                Writes operation = randomOperation(cluster.random());
-                Throwable expected = catchThrowable(() -> operation.to(real));
-                Throwable actual = catchThrowable(() -> operation.to(disk));
-                assertThat(actual == null)
-                    .as("%s, but really %s", actual, expected)
-                    .isEqualTo(expected == null);
-              }
-              for (String name : tree(disk).keySet()) {
-                force(disk.resolve(name));
-              }
-              cluster.restart(1);
-              assertThat(tree(disk)).isEqualTo(tree(real));
-            });
+        .run(cluster -> {
+          Path real = Files.createTempDirectory(temporary, "run");
+          Path disk = cluster.deploy(Host::disk).on(1);
+          for (int step = 0; step < 200; step++) {
+            Writes operation = randomOperation(cluster.random());
+            Throwable expected = catchThrowable(() -> operation.to(real));
+            Throwable actual = catchThrowable(() -> operation.to(disk));
+            assertThat(actual == null)
+                .as("%s, but really %s", actual, expected)
+                .isEqualTo(expected == null);
+          }
+          for (String name : tree(disk).keySet()) {
+            force(disk.resolve(name));
+          }
+          cluster.restart(1);
+          assertThat(tree(disk)).isEqualTo(tree(real));
+        });
   }
 
   private static Writes randomOperation(RandomGenerator random) {

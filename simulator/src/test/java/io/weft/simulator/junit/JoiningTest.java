@@ -104,7 +104,9 @@ class JoiningTest {
 
   private static void on(Network network, Contract contract) throws Exception {
     if (network == Network.SIMULATOR) {
-      Simulation.members(2).seeds(Tries.of(5)).run(cluster -> contract.check(new Simulated(cluster)));
+      Simulation.members(2)
+          .seeds(Tries.of(5))
+          .run(cluster -> contract.check(new Simulated(cluster)));
       return;
     }
     Sockets sockets = new Sockets();
@@ -165,18 +167,16 @@ class JoiningTest {
     var databases = new QueryFilter(new TreeSet<>(), new TreeMap<>(Map.of("role", "db")));
     Simulation.members(3)
         .seeds(Tries.of(8))
-        .run(
-            cluster -> {
-              cluster.deploy(host -> host.membership().label("role", "db").start(), 1, 2);
-              cluster.advance(ofSeconds(20));
-              var query =
-                  cluster.deploy(
-                      host -> host.membership().start().query("q", EMPTY, databases, ofSeconds(2)),
-                      3);
-              assertThat(query.on(3).join().responses())
-                  .extracting(QueryResult.Response::name)
-                  .containsExactlyInAnyOrder("h1", "h2");
-            });
+        .run(cluster -> {
+          cluster.deploy(host -> host.membership().label("role", "db").start(), 1, 2);
+          cluster.advance(ofSeconds(20));
+          var query =
+              cluster.deploy(
+                  host -> host.membership().start().query("q", EMPTY, databases, ofSeconds(2)), 3);
+          assertThat(query.on(3).join().responses())
+              .extracting(QueryResult.Response::name)
+              .containsExactlyInAnyOrder("h1", "h2");
+        });
   }
 
   @ParameterizedTest
@@ -224,88 +224,82 @@ class JoiningTest {
   void queryBeforeTheJoinReachesTheWholeCluster(int size) {
     Simulation.members(size)
         .seeds(Tries.of(2))
-        .run(
-            cluster -> {
-              var running =
-                  cluster.deploy(h -> h.membership().start(), IntStream.range(1, size).toArray());
-              cluster.advance(ofSeconds(40));
-              Membership job = new Simulated(cluster).start(size);
-              QueryResult result = job.query("q", EMPTY, QueryFilter.ALL, Duration.ZERO).join();
-              assertThat(result.responses().size() + result.missing().size()).isEqualTo(size);
-              assertThat(result.missing()).isEmpty();
-              cluster.advance(ofSeconds(40));
-              assertThat(running.running()).allSatisfy(m -> assertThat(m.dropped()).isEmpty());
-            });
+        .run(cluster -> {
+          var running =
+              cluster.deploy(h -> h.membership().start(), IntStream.range(1, size).toArray());
+          cluster.advance(ofSeconds(40));
+          Membership job = new Simulated(cluster).start(size);
+          QueryResult result = job.query("q", EMPTY, QueryFilter.ALL, Duration.ZERO).join();
+          assertThat(result.responses().size() + result.missing().size()).isEqualTo(size);
+          assertThat(result.missing()).isEmpty();
+          cluster.advance(ofSeconds(40));
+          assertThat(running.running()).allSatisfy(m -> assertThat(m.dropped()).isEmpty());
+        });
   }
 
   @Test
   void membersThatStartTogetherReceiveEachOthersFirstEvents() {
     Simulation.members(7)
         .seeds(Tries.of(5))
-        .run(
-            cluster -> {
-              var seen =
-                  cluster.deploy(
-                      host -> {
-                        Membership member = host.membership().start();
-                        List<String> names = eventsOf(member);
-                        member.event(host.name(), EMPTY);
-                        return names;
-                      });
-              cluster.advance(ofSeconds(30));
-              assertThat(seen.running())
-                  .allSatisfy(names -> assertThat(names).hasSize(7).doesNotHaveDuplicates());
-            });
+        .run(cluster -> {
+          var seen =
+              cluster.deploy(host -> {
+                Membership member = host.membership().start();
+                List<String> names = eventsOf(member);
+                member.event(host.name(), EMPTY);
+                return names;
+              });
+          cluster.advance(ofSeconds(30));
+          assertThat(seen.running())
+              .allSatisfy(names -> assertThat(names).hasSize(7).doesNotHaveDuplicates());
+        });
   }
 
   @Test
   void eventsThatExpireBeforeTheJoinAreReportedAsAGap() {
     Simulation.members(2)
-        .run(
-            cluster -> {
-              Hosts hosts = new Simulated(cluster);
-              Membership early = hosts.start(2, builder -> builder.seeds("mistyped"));
-              assertThat(early.dropped()).containsOnlyKeys("SEED_UNRESOLVED");
-              early.event("expires", EMPTY);
-              cluster.advance(ofMinutes(7));
-              List<EventGap> gaps = new ArrayList<>();
-              hosts.start(1).listenGaps(gaps::add);
-              cluster.advance(ofSeconds(30));
-              assertThat(gaps).extracting(EventGap::count).containsExactly(1L);
-            });
+        .run(cluster -> {
+          Hosts hosts = new Simulated(cluster);
+          Membership early = hosts.start(2, builder -> builder.seeds("mistyped"));
+          assertThat(early.dropped()).containsOnlyKeys("SEED_UNRESOLVED");
+          early.event("expires", EMPTY);
+          cluster.advance(ofMinutes(7));
+          List<EventGap> gaps = new ArrayList<>();
+          hosts.start(1).listenGaps(gaps::add);
+          cluster.advance(ofSeconds(30));
+          assertThat(gaps).extracting(EventGap::count).containsExactly(1L);
+        });
   }
 
   @Test
   void isolatedMemberWaitsForAPeerBeforeItLeaves() {
     Simulation.members(2)
         .seeds(Tries.of(3))
-        .run(
-            cluster -> {
-              Hosts hosts = new Simulated(cluster);
-              List<String> seen = eventsOf(hosts.start(1));
-              var deployed = cluster.deploy(host -> host, 2);
-              Membership job = deployed.on(2).membership().drainTimeout(PATIENCE).start();
-              job.joined(PATIENCE).join();
-              cluster.partition(2);
-              hosts.awaitCount(job, "ISOLATED");
-              job.event("late", EMPTY);
-              deployed.on(2).scheduler().execute(job::leave);
-              cluster.advance(ofSeconds(5));
-              cluster.heal();
-              hosts.await("the event arrives", () -> seen.contains("late"));
-            });
+        .run(cluster -> {
+          Hosts hosts = new Simulated(cluster);
+          List<String> seen = eventsOf(hosts.start(1));
+          var deployed = cluster.deploy(host -> host, 2);
+          Membership job = deployed.on(2).membership().drainTimeout(PATIENCE).start();
+          job.joined(PATIENCE).join();
+          cluster.partition(2);
+          hosts.awaitCount(job, "ISOLATED");
+          job.event("late", EMPTY);
+          deployed.on(2).scheduler().execute(job::leave);
+          cluster.advance(ofSeconds(5));
+          cluster.heal();
+          hosts.await("the event arrives", () -> seen.contains("late"));
+        });
   }
 
   @Test
   void flapDampingIsCounted() {
     Simulation.members(16)
-        .run(
-            cluster -> {
-              Membership lossy = cluster.deploy(host -> host.membership().start()).on(16);
-              cluster.advance(ofSeconds(20));
-              cluster.loss(16, 0.6);
-              cluster.await(
-                  "it is damped", ofMinutes(5), () -> lossy.dropped().containsKey("FLAP_DAMPED"));
-            });
+        .run(cluster -> {
+          Membership lossy = cluster.deploy(host -> host.membership().start()).on(16);
+          cluster.advance(ofSeconds(20));
+          cluster.loss(16, 0.6);
+          cluster.await(
+              "it is damped", ofMinutes(5), () -> lossy.dropped().containsKey("FLAP_DAMPED"));
+        });
   }
 }

@@ -71,16 +71,15 @@ class LeaveTest {
     Simulation.members(3)
         .seeds(Tries.of(3))
         .reports(reports)
-        .run(
-            cluster -> {
-              seen.clear();
-              Deployment<Membership> members = cluster.deploy(this::serve);
-              cluster.advance(ofSeconds(20));
-              client = members.on(1);
-              leaver = members.on(2);
-              leaverId = client.member("h2").orElseThrow().id();
-              script.run(cluster);
-            });
+        .run(cluster -> {
+          seen.clear();
+          Deployment<Membership> members = cluster.deploy(this::serve);
+          cluster.advance(ofSeconds(20));
+          client = members.on(1);
+          leaver = members.on(2);
+          leaverId = client.member("h2").orElseThrow().id();
+          script.run(cluster);
+        });
   }
 
   private Duration leave(MemberCluster cluster) {
@@ -102,52 +101,48 @@ class LeaveTest {
 
   @Test
   void runningHandlersRespondAndNewRequestsAreRefused() {
-    run(
-        cluster -> {
-          byte[] large = new byte[2_000_000]; // several flow-control windows
-          var request = client.request(leaverId, "slow", large, TIMEOUT);
-          var query = client.query("slow", SMALL, QueryFilter.ALL, ofSeconds(10));
-          cluster.await("the handlers run", TIMEOUT, () -> seen.size() == 4);
-          leaverHost.scheduler().execute(() -> Thread.startVirtualThread(leaver::leave));
-          cluster.advance(ofMillis(100));
-          RequestException refused = failure(client.request(leaverId, "slow", SMALL, TIMEOUT));
-          assertThat(refused.reason()).isEqualTo(Reason.UNREACHABLE);
-          assertThat(refused.mayHaveBeenDelivered()).isFalse();
-          assertThat(request.join()).hasSize(large.length);
-          assertThat(query.join().missing()).isEmpty();
-          awaitLeft(cluster);
-        });
+    run(cluster -> {
+      byte[] large = new byte[2_000_000]; // several flow-control windows
+      var request = client.request(leaverId, "slow", large, TIMEOUT);
+      var query = client.query("slow", SMALL, QueryFilter.ALL, ofSeconds(10));
+      cluster.await("the handlers run", TIMEOUT, () -> seen.size() == 4);
+      leaverHost.scheduler().execute(() -> Thread.startVirtualThread(leaver::leave));
+      cluster.advance(ofMillis(100));
+      RequestException refused = failure(client.request(leaverId, "slow", SMALL, TIMEOUT));
+      assertThat(refused.reason()).isEqualTo(Reason.UNREACHABLE);
+      assertThat(refused.mayHaveBeenDelivered()).isFalse();
+      assertThat(request.join()).hasSize(large.length);
+      assertThat(query.join().missing()).isEmpty();
+      awaitLeft(cluster);
+    });
   }
 
   @Test
   void blockedHandlerRespondsBeforeAnotherHandlerLeaves() {
-    run(
-        cluster -> {
-          leaver.handle("block", r -> completedFuture(later(leaverHost, r.payload()).join()));
-          var blocked = client.request(leaverId, "block", SMALL, TIMEOUT);
-          cluster.await("the handler runs", TIMEOUT, () -> seen.size() == 1);
-          assertThat(client.request(leaverId, "stop", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
-          assertThat(blocked.join()).isEqualTo(SMALL);
-          awaitLeft(cluster);
-        });
+    run(cluster -> {
+      leaver.handle("block", r -> completedFuture(later(leaverHost, r.payload()).join()));
+      var blocked = client.request(leaverId, "block", SMALL, TIMEOUT);
+      cluster.await("the handler runs", TIMEOUT, () -> seen.size() == 1);
+      assertThat(client.request(leaverId, "stop", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
+      assertThat(blocked.join()).isEqualTo(SMALL);
+      awaitLeft(cluster);
+    });
   }
 
   @Test
   void taskThatLeavesCanStartAnotherMember() {
-    run(
-        cluster -> {
-          Callable<Membership> rejoin =
-              () -> {
-                leaver.event("goodbye", SMALL);
-                leaver.leave();
-                return serve(leaverHost);
-              };
-          Membership next = leaverHost.scheduler().submit(rejoin).get();
-          cluster.advance(ofSeconds(20));
-          assertThat(client.member("h2").orElseThrow().present()).isTrue();
-          assertThat(client.request(next.self().id(), "slow", SMALL, TIMEOUT).join())
-              .isEqualTo(SMALL);
-        });
+    run(cluster -> {
+      Callable<Membership> rejoin =
+          () -> {
+            leaver.event("goodbye", SMALL);
+            leaver.leave();
+            return serve(leaverHost);
+          };
+      Membership next = leaverHost.scheduler().submit(rejoin).get();
+      cluster.advance(ofSeconds(20));
+      assertThat(client.member("h2").orElseThrow().present()).isTrue();
+      assertThat(client.request(next.self().id(), "slow", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
+    });
   }
 
   @Test
@@ -157,67 +152,62 @@ class LeaveTest {
 
   @Test
   void stuckHandlerDelaysLeavingByTheDrainTimeout() {
-    run(
-        cluster -> {
-          var request = client.request(leaverId, "never", SMALL, TIMEOUT);
-          cluster.advance(ofSeconds(1));
-          assertThat(leave(cluster)).isBetween(DRAIN, DRAIN.plusSeconds(2));
-          assertThat(failure(request).mayHaveBeenDelivered()).isTrue();
-          awaitLeft(cluster);
-        });
+    run(cluster -> {
+      var request = client.request(leaverId, "never", SMALL, TIMEOUT);
+      cluster.advance(ofSeconds(1));
+      assertThat(leave(cluster)).isBetween(DRAIN, DRAIN.plusSeconds(2));
+      assertThat(failure(request).mayHaveBeenDelivered()).isTrue();
+      awaitLeft(cluster);
+    });
   }
 
   @Test
   void handlerThatLeavesStillResponds() {
-    run(
-        cluster -> {
-          assertThat(client.request(leaverId, "stop", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
-          awaitLeft(cluster);
-        });
+    run(cluster -> {
+      assertThat(client.request(leaverId, "stop", SMALL, TIMEOUT).join()).isEqualTo(SMALL);
+      awaitLeft(cluster);
+    });
   }
 
   @Test
   void acceptedEventsAndMessagesAreDeliveredFirst() {
-    run(
-        cluster -> {
-          leaver.event("first", SMALL); // bursts need peers that have responded
-          cluster.advance(ofSeconds(2));
-          cluster.delay(2, ofMillis(150));
-          for (int i = 1; i < 500; i++) {
-            leaver.event("evict", new byte[400]);
-          }
-          var message = leaver.send(client.self().id(), "slow", SMALL, TIMEOUT);
-          leave(cluster);
-          cluster.advance(ofSeconds(5));
-          assertThat(message).isCompleted();
-          assertThat(seen).filteredOn("event on h1"::equals).hasSize(500);
-          assertThat(seen).filteredOn("event on h3"::equals).hasSize(500);
-          assertThat(seen).containsOnlyOnce("finished on h1");
-        });
+    run(cluster -> {
+      leaver.event("first", SMALL); // bursts need peers that have responded
+      cluster.advance(ofSeconds(2));
+      cluster.delay(2, ofMillis(150));
+      for (int i = 1; i < 500; i++) {
+        leaver.event("evict", new byte[400]);
+      }
+      var message = leaver.send(client.self().id(), "slow", SMALL, TIMEOUT);
+      leave(cluster);
+      cluster.advance(ofSeconds(5));
+      assertThat(message).isCompleted();
+      assertThat(seen).filteredOn("event on h1"::equals).hasSize(500);
+      assertThat(seen).filteredOn("event on h3"::equals).hasSize(500);
+      assertThat(seen).containsOnlyOnce("finished on h1");
+    });
   }
 
   @Test
   void oneWayMessageIsConfirmedBeforeItsHandlerEnds() {
-    run(
-        cluster -> {
-          client.send(leaverId, "slow", SMALL, TIMEOUT).join();
-          assertThat(seen).doesNotContain("finished on h2");
-          leave(cluster);
-          assertThat(seen).containsExactly("started on h2", "finished on h2");
-        });
+    run(cluster -> {
+      client.send(leaverId, "slow", SMALL, TIMEOUT).join();
+      assertThat(seen).doesNotContain("finished on h2");
+      leave(cluster);
+      assertThat(seen).containsExactly("started on h2", "finished on h2");
+    });
   }
 
   @Test
   void failedOneWayMessagesAreCounted() {
-    run(
-        cluster -> {
-          assertThat(failure(client.send(leaverId, "unknown", SMALL, TIMEOUT)).reason())
-              .isEqualTo(Reason.NO_HANDLER);
-          client.send(leaverId, "fails", SMALL, TIMEOUT).join();
-          cluster.advance(ofSeconds(1));
-          assertThat(client.dropped()).containsEntry("SEND_FAILED", 1L);
-          assertThat(leaver.dropped()).containsEntry("ONE_WAY_HANDLER_FAILED", 1L);
-          assertThat(client.member("h4")).isEmpty();
-        });
+    run(cluster -> {
+      assertThat(failure(client.send(leaverId, "unknown", SMALL, TIMEOUT)).reason())
+          .isEqualTo(Reason.NO_HANDLER);
+      client.send(leaverId, "fails", SMALL, TIMEOUT).join();
+      cluster.advance(ofSeconds(1));
+      assertThat(client.dropped()).containsEntry("SEND_FAILED", 1L);
+      assertThat(leaver.dropped()).containsEntry("ONE_WAY_HANDLER_FAILED", 1L);
+      assertThat(client.member("h4")).isEmpty();
+    });
   }
 }

@@ -103,11 +103,10 @@ class ListenerReplayTest {
 
   private void script(MemberCluster cluster) {
     Deployment<Node> nodes =
-        cluster.deploy(
-            host ->
-                new Node(
-                    host.membership().config(CONFIG).label("host", host.name()).start(),
-                    new ArrayList<>()));
+        cluster.deploy(host ->
+            new Node(
+                host.membership().config(CONFIG).label("host", host.name()).start(),
+                new ArrayList<>()));
     // The script's calls would change a paused member's view while its listeners wait.
     cluster.randomFaultsExcept(ofSeconds(80), Fault.PAUSE);
     for (int step = 0; step < 200; step++) {

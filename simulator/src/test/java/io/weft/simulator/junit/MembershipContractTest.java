@@ -102,16 +102,14 @@ class MembershipContractTest {
       case SIMULATOR ->
           Simulation.members(2)
               .seeds(Tries.of(5))
-              .run(
-                  cluster -> {
-                    Deployment<Membership> members =
-                        cluster.deploy(host -> host.membership().start());
-                    new Pair(
-                            members.on(1),
-                            members.on(2),
-                            (name, done) -> cluster.await(name, PATIENCE, done))
-                        .check(contract);
-                  });
+              .run(cluster -> {
+                Deployment<Membership> members = cluster.deploy(host -> host.membership().start());
+                new Pair(
+                        members.on(1),
+                        members.on(2),
+                        (name, done) -> cluster.await(name, PATIENCE, done))
+                    .check(contract);
+              });
     }
   }
 
@@ -247,12 +245,11 @@ class MembershipContractTest {
         network,
         pair -> {
           List<Integer> sizes = new CopyOnWriteArrayList<>();
-          pair.a.listen(
-              event -> {
-                if (event instanceof GossipEvent.RecordChanged change && change.value() != null) {
-                  sizes.add(change.value().length);
-                }
-              });
+          pair.a.listen(event -> {
+            if (event instanceof GossipEvent.RecordChanged change && change.value() != null) {
+              sizes.add(change.value().length);
+            }
+          });
           upTo(21).forEach(i -> pair.b.put("k", new byte[100 * i]));
           pair.await("the last value arrives", () -> sizes.contains(2_000));
           assertThat(sizes).isSorted();

@@ -37,20 +37,19 @@ class PlatformThreadsTest {
     List<String> seen = new ArrayList<>();
     Simulation.members(1)
         .reports(reports)
-        .run(
-            cluster -> {
-              seen.clear();
-              Callable<?> task =
-                  () -> {
-                    service.run(what -> seen.add(cluster.elapsed().toSeconds() + " " + what));
-                    return 0;
-                  };
-              var done = cluster.deploy(host -> host.scheduler().submit(task)).on(1);
-              cluster.advance(ofMinutes(1));
-              done.get();
-              cluster.crash(1);
-              cluster.advance(ofMinutes(1));
-            });
+        .run(cluster -> {
+          seen.clear();
+          Callable<?> task =
+              () -> {
+                service.run(what -> seen.add(cluster.elapsed().toSeconds() + " " + what));
+                return 0;
+              };
+          var done = cluster.deploy(host -> host.scheduler().submit(task)).on(1);
+          cluster.advance(ofMinutes(1));
+          done.get();
+          cluster.crash(1);
+          cluster.advance(ofMinutes(1));
+        });
     return seen;
   }
 
@@ -66,30 +65,29 @@ class PlatformThreadsTest {
   void aThreadKeepsItsIdentityAndReceivesUnparksAndInterrupts() {
     var inherited = new InheritableThreadLocal<String>();
     assertThat(
-            observe(
-                see -> {
-                  inherited.set("inherited");
-                  Thread thread =
-                      new Thread("own") {
-                        @Override
-                        public void run() {
-                          see.accept(currentThread().equals(this) + " " + inherited.get());
-                          LockSupport.park();
-                          see.accept("unparked " + Thread.currentThread().isVirtual());
-                          LockSupport.park();
-                          see.accept("interrupted " + isInterrupted());
-                        }
-                      };
-                  thread.start();
-                  thread.join(5_000);
-                  see.accept(thread.getState() + " " + thread.isAlive());
-                  LockSupport.unpark(thread);
-                  Thread.sleep(1_000);
-                  thread.interrupt();
-                  thread.join();
-                  see.accept(thread.getState());
-                  assertThatThrownBy(thread::start).isInstanceOf(IllegalThreadStateException.class);
-                }))
+            observe(see -> {
+              inherited.set("inherited");
+              Thread thread =
+                  new Thread("own") {
+                    @Override
+                    public void run() {
+                      see.accept(currentThread().equals(this) + " " + inherited.get());
+                      LockSupport.park();
+                      see.accept("unparked " + Thread.currentThread().isVirtual());
+                      LockSupport.park();
+                      see.accept("interrupted " + isInterrupted());
+                    }
+                  };
+              thread.start();
+              thread.join(5_000);
+              see.accept(thread.getState() + " " + thread.isAlive());
+              LockSupport.unpark(thread);
+              Thread.sleep(1_000);
+              thread.interrupt();
+              thread.join();
+              see.accept(thread.getState());
+              assertThatThrownBy(thread::start).isInstanceOf(IllegalThreadStateException.class);
+            }))
         .containsExactly(
             "0 true inherited",
             "5 WAITING true",
@@ -101,57 +99,49 @@ class PlatformThreadsTest {
   @Test
   void aPoolKeepsItsBoundsAndItsKeepAlive() {
     assertThat(
-            observe(
-                see -> {
-                  var pool =
-                      new ThreadPoolExecutor(
-                          1,
-                          2,
-                          15,
-                          SECONDS,
-                          new ArrayBlockingQueue<>(1),
-                          (_, _) -> see.accept("full"));
-                  for (int i = 0; i < 4; i++) {
-                    pool.submit(nap(see));
-                  }
-                  Thread.sleep(30_000);
-                  see.accept(pool.getPoolSize());
-                  pool.submit(nap(see));
-                  pool.close();
-                  see.accept(pool.isTerminated());
-                }))
+            observe(see -> {
+              var pool =
+                  new ThreadPoolExecutor(
+                      1, 2, 15, SECONDS, new ArrayBlockingQueue<>(1), (_, _) -> see.accept("full"));
+              for (int i = 0; i < 4; i++) {
+                pool.submit(nap(see));
+              }
+              Thread.sleep(30_000);
+              see.accept(pool.getPoolSize());
+              pool.submit(nap(see));
+              pool.close();
+              see.accept(pool.isTerminated());
+            }))
         .containsExactly("0 full", "10 woke", "10 woke", "20 woke", "30 1", "40 woke", "40 true");
   }
 
   @Test
   void aTimerFiresUntilItsHostCrashes() {
     assertThat(
-            observe(
-                see -> {
-                  TimerTask tick =
-                      new TimerTask() {
-                        @Override
-                        public void run() {
-                          see.accept("tick");
-                        }
-                      };
-                  new Timer().schedule(tick, 25_000, 25_000);
-                }))
+            observe(see -> {
+              TimerTask tick =
+                  new TimerTask() {
+                    @Override
+                    public void run() {
+                      see.accept("tick");
+                    }
+                  };
+              new Timer().schedule(tick, 25_000, 25_000);
+            }))
         .containsExactly("25 tick", "50 tick");
   }
 
   @Test
   void parallelStreamsAndAThreadPerTaskRun() {
     assertThat(
-            observe(
-                see -> {
-                  see.accept(IntStream.range(0, 1000).parallel().sum());
-                  try (var pool = Executors.newThreadPerTaskExecutor(Thread::new)) {
-                    pool.execute(() -> see.accept("ran"));
-                    pool.submit(nap(see));
-                  }
-                  see.accept("closed");
-                }))
+            observe(see -> {
+              see.accept(IntStream.range(0, 1000).parallel().sum());
+              try (var pool = Executors.newThreadPerTaskExecutor(Thread::new)) {
+                pool.execute(() -> see.accept("ran"));
+                pool.submit(nap(see));
+              }
+              see.accept("closed");
+            }))
         .containsExactly("0 499500", "0 ran", "10 woke", "10 closed");
   }
 
@@ -170,11 +160,10 @@ class PlatformThreadsTest {
     assertThatThrownBy(() -> observe(_ -> Executors.newCachedThreadPool().execute(failing)))
         .hasMessageContainingAll("failed at", "uncaught");
     assertThat(
-            observe(
-                see ->
-                    Thread.ofPlatform()
-                        .uncaughtExceptionHandler((_, _) -> see.accept("handled"))
-                        .start(failing)))
+            observe(see ->
+                Thread.ofPlatform()
+                    .uncaughtExceptionHandler((_, _) -> see.accept("handled"))
+                    .start(failing)))
         .containsExactly("0 handled");
   }
 
@@ -182,13 +171,12 @@ class PlatformThreadsTest {
   void aThreadThatStartsOncePerJvmIsNotNondeterminism() {
     AtomicBoolean started = new AtomicBoolean();
     assertThat(
-            observe(
-                see -> {
-                  if (!started.getAndSet(true)) {
-                    Thread.ofPlatform().start(() -> {}).join();
-                  }
-                  see.accept("ready");
-                }))
+            observe(see -> {
+              if (!started.getAndSet(true)) {
+                Thread.ofPlatform().start(() -> {}).join();
+              }
+              see.accept("ready");
+            }))
         .containsExactly("0 ready");
   }
 
@@ -196,19 +184,17 @@ class PlatformThreadsTest {
   void aFailureListsStuckThreadsButNotIdleOnes() {
     Simulation.Script<MemberCluster> script =
         cluster -> {
-          cluster.deploy(
-              _ -> {
-                Executors.newFixedThreadPool(1, Thread.ofPlatform().name("idle").factory())
-                    .execute(() -> {});
-                var full = new ArrayBlockingQueue<>(1, false, List.of(1));
-                Executors.newFixedThreadPool(1, Thread.ofPlatform().name("stuck").factory())
-                    .submit(
-                        () -> {
-                          full.put(2);
-                          return full.size();
-                        });
-                return new Timer("idle");
-              });
+          cluster.deploy(_ -> {
+            Executors.newFixedThreadPool(1, Thread.ofPlatform().name("idle").factory())
+                .execute(() -> {});
+            var full = new ArrayBlockingQueue<>(1, false, List.of(1));
+            Executors.newFixedThreadPool(1, Thread.ofPlatform().name("stuck").factory())
+                .submit(() -> {
+                  full.put(2);
+                  return full.size();
+                });
+            return new Timer("idle");
+          });
           cluster.await("never", ofSeconds(1), () -> false);
         };
     assertThatThrownBy(() -> Simulation.members(1).reports(reports).run(script))
@@ -231,17 +217,15 @@ class PlatformThreadsTest {
     var started = new AtomicBoolean();
     simulation
         .reports(reports)
-        .run(
-            cluster -> {
-              cluster.deploy(
-                  host -> {
-                    if (!started.getAndSet(true)) {
-                      new Thread(body).start();
-                    }
-                    return host;
-                  });
-              cluster.advance(ofMinutes(1));
-            });
+        .run(cluster -> {
+          cluster.deploy(host -> {
+            if (!started.getAndSet(true)) {
+              new Thread(body).start();
+            }
+            return host;
+          });
+          cluster.advance(ofMinutes(1));
+        });
   }
 
   @Test

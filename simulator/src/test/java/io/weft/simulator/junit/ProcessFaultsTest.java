@@ -78,10 +78,9 @@ class ProcessFaultsTest {
 
   private static boolean allAlive(Cluster cluster) {
     return cluster.hosts().stream()
-        .allMatch(
-            host ->
-                Collections.frequency(cluster.view(host).values(), MemberState.ALIVE)
-                    == cluster.hosts().size());
+        .allMatch(host ->
+            Collections.frequency(cluster.view(host).values(), MemberState.ALIVE)
+                == cluster.hosts().size());
   }
 
   private static long skewMillis(Deployment<Ticker> tickers) {
@@ -92,82 +91,77 @@ class ProcessFaultsTest {
   void aPausedProcessDoesNothingAndThenCatchesUp() {
     Simulation.members(2)
         .seeds(Tries.of(5))
-        .run(
-            cluster -> {
-              Ticker ticker = afterThreeTicks(cluster).on(1);
-              cluster.pause(1);
-              cluster.advance(ofSeconds(2));
-              assertThat(ticker.ticks).hasSize(3);
-              assertThat(ticker.received).isEmpty();
-              cluster.resume(1);
-              cluster.advance(ofSeconds(3));
-              assertThat(ticker.ticks.get(3) - ticker.ticks.get(2)).isEqualTo(2_500);
-              assertThat(ticker.received).containsExactlyInAnyOrder(4, 5, 6, 7, 8);
+        .run(cluster -> {
+          Ticker ticker = afterThreeTicks(cluster).on(1);
+          cluster.pause(1);
+          cluster.advance(ofSeconds(2));
+          assertThat(ticker.ticks).hasSize(3);
+          assertThat(ticker.received).isEmpty();
+          cluster.resume(1);
+          cluster.advance(ofSeconds(3));
+          assertThat(ticker.ticks.get(3) - ticker.ticks.get(2)).isEqualTo(2_500);
+          assertThat(ticker.received).containsExactlyInAnyOrder(4, 5, 6, 7, 8);
 
-              cluster.pause(1);
-              cluster.advance(ofMinutes(1));
-              assertThat(cluster.view(2).get(1)).isNotEqualTo(MemberState.ALIVE);
-              assertThat(cluster.view(1).get(2)).isEqualTo(MemberState.ALIVE);
-              int ticks = ticker.ticks.size();
-              cluster.restart(1);
-              cluster.await("the new process joins", ofMinutes(1), () -> allAlive(cluster));
-              assertThat(ticker.ticks).hasSize(ticks);
-            });
+          cluster.pause(1);
+          cluster.advance(ofMinutes(1));
+          assertThat(cluster.view(2).get(1)).isNotEqualTo(MemberState.ALIVE);
+          assertThat(cluster.view(1).get(2)).isEqualTo(MemberState.ALIVE);
+          int ticks = ticker.ticks.size();
+          cluster.restart(1);
+          cluster.await("the new process joins", ofMinutes(1), () -> allAlive(cluster));
+          assertThat(ticker.ticks).hasSize(ticks);
+        });
   }
 
   @Test
   void heldMessagesArriveInOrderOnRelease() {
     Simulation.members(2)
         .seeds(Tries.of(5))
-        .run(
-            cluster -> {
-              Deployment<Ticker> tickers = afterThreeTicks(cluster);
-              cluster.hold(1, 2);
-              cluster.advance(ofSeconds(3));
-              assertThat(tickers.on(1).received).containsExactly(4, 5, 6);
-              assertThat(tickers.on(2).received).isEmpty();
-              cluster.release(1, 2);
-              cluster.advance(ofMillis(1));
-              assertThat(tickers.on(2).received).containsExactly(4, 5, 6);
-            });
+        .run(cluster -> {
+          Deployment<Ticker> tickers = afterThreeTicks(cluster);
+          cluster.hold(1, 2);
+          cluster.advance(ofSeconds(3));
+          assertThat(tickers.on(1).received).containsExactly(4, 5, 6);
+          assertThat(tickers.on(2).received).isEmpty();
+          cluster.release(1, 2);
+          cluster.advance(ofMillis(1));
+          assertThat(tickers.on(2).received).containsExactly(4, 5, 6);
+        });
   }
 
   @Test
   void aJumpMovesOnlyTheWallClockAndSurvivesARestart() {
     Simulation.members(2)
-        .run(
-            cluster -> {
-              Deployment<Ticker> tickers = afterThreeTicks(cluster);
-              cluster.jumpClock(1, ofMinutes(-5));
-              cluster.advance(ofSeconds(2));
-              assertThat(tickers.on(1).ticks).hasSize(5);
-              cluster.restart(1);
-              cluster.advance(ofMinutes(1));
-              assertThat(allAlive(cluster)).isTrue();
-              assertThat(skewMillis(tickers)).isEqualTo(-300_000);
-              cluster.heal();
-              assertThat(skewMillis(tickers)).isZero();
-            });
+        .run(cluster -> {
+          Deployment<Ticker> tickers = afterThreeTicks(cluster);
+          cluster.jumpClock(1, ofMinutes(-5));
+          cluster.advance(ofSeconds(2));
+          assertThat(tickers.on(1).ticks).hasSize(5);
+          cluster.restart(1);
+          cluster.advance(ofMinutes(1));
+          assertThat(allAlive(cluster)).isTrue();
+          assertThat(skewMillis(tickers)).isEqualTo(-300_000);
+          cluster.heal();
+          assertThat(skewMillis(tickers)).isZero();
+        });
   }
 
   @Test
   void driftAlsoMovesPendingTimers() {
     Simulation.members(2)
-        .run(
-            cluster -> {
-              Deployment<Ticker> tickers = afterThreeTicks(cluster);
-              ScheduledFuture<Duration> timer =
-                  tickers.on(1).host.scheduler().schedule(cluster::elapsed, 30, SECONDS);
-              cluster.driftClock(1, 2);
-              cluster.advance(ofSeconds(10));
-              assertThat(tickers.on(1).ticks).hasSize(23);
-              assertThat(timer.getDelay(SECONDS)).isEqualTo(10);
-              cluster.heal();
-              assertThat(timer.get()).isEqualTo(ofMillis(23_500));
-              assertThat(skewMillis(tickers)).isEqualTo(10_000);
-              assertThatThrownBy(() -> cluster.driftClock(1, 0))
-                  .hasMessageContaining("from 0.1 to 10");
-            });
+        .run(cluster -> {
+          Deployment<Ticker> tickers = afterThreeTicks(cluster);
+          ScheduledFuture<Duration> timer =
+              tickers.on(1).host.scheduler().schedule(cluster::elapsed, 30, SECONDS);
+          cluster.driftClock(1, 2);
+          cluster.advance(ofSeconds(10));
+          assertThat(tickers.on(1).ticks).hasSize(23);
+          assertThat(timer.getDelay(SECONDS)).isEqualTo(10);
+          cluster.heal();
+          assertThat(timer.get()).isEqualTo(ofMillis(23_500));
+          assertThat(skewMillis(tickers)).isEqualTo(10_000);
+          assertThatThrownBy(() -> cluster.driftClock(1, 0)).hasMessageContaining("from 0.1 to 10");
+        });
   }
 
   @ParameterizedTest
@@ -195,16 +189,15 @@ class ProcessFaultsTest {
     LongSummaryStatistics steps = new LongSummaryStatistics();
     Simulation.members(1)
         .seeds(20)
-        .run(
-            cluster -> {
-              Clock clock = cluster.deploy(Host::clock).on(1);
-              cluster.randomFaults(ofMinutes(1), Fault.values());
-              for (int second = 0; second < 65; second++) {
-                long before = clock.millis();
-                cluster.advance(ofSeconds(1));
-                steps.accept(clock.millis() - before);
-              }
-            });
+        .run(cluster -> {
+          Clock clock = cluster.deploy(Host::clock).on(1);
+          cluster.randomFaults(ofMinutes(1), Fault.values());
+          for (int second = 0; second < 65; second++) {
+            long before = clock.millis();
+            cluster.advance(ofSeconds(1));
+            steps.accept(clock.millis() - before);
+          }
+        });
     assertThat(steps.getMin()).isLessThan(-10_000);
     assertThat(steps.getMax()).isGreaterThan(10_000);
   }
@@ -213,26 +206,24 @@ class ProcessFaultsTest {
   void membersRecoverFromAllFaultsTogether() {
     Simulation.members(3)
         .seeds(Tries.of(10))
-        .run(
-            cluster -> {
-              afterThreeTicks(cluster);
-              survive(cluster, Fault.values());
-            });
+        .run(cluster -> {
+          afterThreeTicks(cluster);
+          survive(cluster, Fault.values());
+        });
   }
 
   @Test
   @Tag("ci")
   void agentsRecoverFromTheSameFaults() {
     Simulation.controlPlane(3)
-        .run(
-            cluster ->
-                survive(
-                    cluster,
-                    Fault.PAUSE,
-                    Fault.HOLD,
-                    Fault.CLOCK_JUMP,
-                    Fault.CLOCK_DRIFT,
-                    Fault.CRASH_AT_SYNC));
+        .run(cluster ->
+            survive(
+                cluster,
+                Fault.PAUSE,
+                Fault.HOLD,
+                Fault.CLOCK_JUMP,
+                Fault.CLOCK_DRIFT,
+                Fault.CRASH_AT_SYNC));
   }
 
   private static void survive(Cluster cluster, Fault... faults) {

@@ -30,56 +30,52 @@ class RealThreadsTest {
 
   private void deploys(MemberCluster.Application<?> service) {
     simulation()
-        .run(
-            cluster -> {
-              cluster.deploy(service);
-              assertThat(cluster.elapsed()).isZero();
-            });
+        .run(cluster -> {
+          cluster.deploy(service);
+          assertThat(cluster.elapsed()).isZero();
+        });
   }
 
   @Test
   void aScriptMayUseThreadsPoolsAndParallelStreams() {
     simulation()
-        .run(
-            cluster -> {
-              cluster.deploy(host -> host.membership().start());
-              CountDownLatch early = new CountDownLatch(1);
-              var _ = CompletableFuture.runAsync(early::countDown);
-              early.await();
-              for (var builder : List.of(Thread.ofPlatform(), Thread.ofVirtual())) {
-                var task = new FutureTask<>(() -> 1);
-                builder.start(task).join();
-                assertThat(task.get()).isOne();
-              }
-              assertThat(pool.submit(() -> 2).get()).isEqualTo(2);
-              assertThat(IntStream.range(0, 1000).parallel().sum()).isEqualTo(499_500);
-              var slow = new CompletableFuture<Integer>();
-              var _ =
-                  pool.submit(
-                      () -> {
-                        Thread.sleep(30);
-                        return slow.complete(3);
-                      });
-              assertThat(slow.join()).isEqualTo(3);
-              assertThat(CompletableFuture.supplyAsync(() -> 4).join()).isEqualTo(4);
-              assertThat(cluster.elapsed()).isZero();
-              new CompletableFuture<>().completeOnTimeout(5, 5000, MILLISECONDS).join();
-              assertThat(cluster.elapsed()).isEqualTo(ofSeconds(5));
-            });
+        .run(cluster -> {
+          cluster.deploy(host -> host.membership().start());
+          CountDownLatch early = new CountDownLatch(1);
+          var _ = CompletableFuture.runAsync(early::countDown);
+          early.await();
+          for (var builder : List.of(Thread.ofPlatform(), Thread.ofVirtual())) {
+            var task = new FutureTask<>(() -> 1);
+            builder.start(task).join();
+            assertThat(task.get()).isOne();
+          }
+          assertThat(pool.submit(() -> 2).get()).isEqualTo(2);
+          assertThat(IntStream.range(0, 1000).parallel().sum()).isEqualTo(499_500);
+          var slow = new CompletableFuture<Integer>();
+          var _ =
+              pool.submit(() -> {
+                Thread.sleep(30);
+                return slow.complete(3);
+              });
+          assertThat(slow.join()).isEqualTo(3);
+          assertThat(CompletableFuture.supplyAsync(() -> 4).join()).isEqualTo(4);
+          assertThat(cluster.elapsed()).isZero();
+          new CompletableFuture<>().completeOnTimeout(5, 5000, MILLISECONDS).join();
+          assertThat(cluster.elapsed()).isEqualTo(ofSeconds(5));
+        });
   }
 
   @Test
   void shortSleepsInTheScriptAdvanceTimeOnceTheyAddUp() {
     simulation()
-        .run(
-            cluster -> {
-              Thread.sleep(20);
-              assertThat(cluster.elapsed()).isZero();
-              for (int i = 0; i < 9; i++) {
-                Thread.sleep(20);
-              }
-              assertThat(cluster.elapsed()).isEqualTo(ofMillis(200));
-            });
+        .run(cluster -> {
+          Thread.sleep(20);
+          assertThat(cluster.elapsed()).isZero();
+          for (int i = 0; i < 9; i++) {
+            Thread.sleep(20);
+          }
+          assertThat(cluster.elapsed()).isEqualTo(ofMillis(200));
+        });
   }
 
   @Test
@@ -97,27 +93,25 @@ class RealThreadsTest {
     deploys(_ -> assertThat(CompletableFuture.supplyAsync(() -> 1).join()).isOne());
     deploys(_ -> assertThat(ForkJoinPool.commonPool().submit(() -> 1).get()).isOne());
     deploys(_ -> assertThat(new CountDownLatch(1).await(1, MILLISECONDS)).isFalse());
-    deploys(
-        host -> {
-          Thread.sleep(1);
-          return host;
-        });
+    deploys(host -> {
+      Thread.sleep(1);
+      return host;
+    });
   }
 
   @Test
   void aSpinOnTheClockEnds() {
     simulation()
-        .run(
-            cluster ->
-                cluster.deploy(
-                    host -> {
-                      long end = System.nanoTime() + 1_000_000;
-                      while (System.nanoTime() < end) {
-                        Thread.onSpinWait();
-                      }
-                      return assertThat(cluster.elapsed()).isZero();
-                    },
-                    1));
+        .run(cluster ->
+            cluster.deploy(
+                host -> {
+                  long end = System.nanoTime() + 1_000_000;
+                  while (System.nanoTime() < end) {
+                    Thread.onSpinWait();
+                  }
+                  return assertThat(cluster.elapsed()).isZero();
+                },
+                1));
   }
 
   @Test

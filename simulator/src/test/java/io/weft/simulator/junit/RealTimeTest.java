@@ -46,41 +46,37 @@ class RealTimeTest {
   @Test
   void timersOfOwnFuturesUseVirtualTimeAndEndWithTheirHost() {
     Executor delayed = CompletableFuture.delayedExecutor(30, SECONDS);
-    run(
-        cluster -> {
-          List<String> fired = new ArrayList<>();
-          cluster.deploy(
-              host -> {
-                long start = host.clock().millis();
-                Runnable note =
-                    () -> fired.add(host.name() + " " + (host.clock().millis() - start));
-                CompletableFuture.runAsync(() -> {}).thenRunAsync(note);
-                new CompletableFuture<>().orTimeout(10, SECONDS).whenComplete((_, _) -> note.run());
-                new CompletableFuture<>().completeOnTimeout(null, 20, SECONDS).thenRun(note);
-                return CompletableFuture.runAsync(note, delayed);
-              });
-          cluster.advance(ofSeconds(15));
-          cluster.crash(2);
-          cluster.advance(ofSeconds(60));
-          assertThat(fired)
-              .containsExactlyInAnyOrder(
-                  "h1 0", "h2 0", "h1 10000", "h2 10000", "h1 20000", "h1 30000");
-        });
+    run(cluster -> {
+      List<String> fired = new ArrayList<>();
+      cluster.deploy(host -> {
+        long start = host.clock().millis();
+        Runnable note = () -> fired.add(host.name() + " " + (host.clock().millis() - start));
+        CompletableFuture.runAsync(() -> {}).thenRunAsync(note);
+        new CompletableFuture<>().orTimeout(10, SECONDS).whenComplete((_, _) -> note.run());
+        new CompletableFuture<>().completeOnTimeout(null, 20, SECONDS).thenRun(note);
+        return CompletableFuture.runAsync(note, delayed);
+      });
+      cluster.advance(ofSeconds(15));
+      cluster.crash(2);
+      cluster.advance(ofSeconds(60));
+      assertThat(fired)
+          .containsExactlyInAnyOrder(
+              "h1 0", "h2 0", "h1 10000", "h2 10000", "h1 20000", "h1 30000");
+    });
   }
 
   @Test
   void waitsInTheScriptAdvanceTime() {
-    run(
-        cluster -> {
-          var clock = cluster.deploy(Host::clock).on(1);
-          long start = clock.millis();
-          var future = new CompletableFuture<>().completeOnTimeout("late", 500, SECONDS);
-          Thread.sleep(100_000);
-          assertThatThrownBy(() -> future.get(200, SECONDS)).isInstanceOf(TimeoutException.class);
-          assertThat(clock.millis() - start).isEqualTo(300_000);
-          CompletableFuture.allOf(future).join();
-          assertThat(clock.millis() - start).isEqualTo(500_000);
-        });
+    run(cluster -> {
+      var clock = cluster.deploy(Host::clock).on(1);
+      long start = clock.millis();
+      var future = new CompletableFuture<>().completeOnTimeout("late", 500, SECONDS);
+      Thread.sleep(100_000);
+      assertThatThrownBy(() -> future.get(200, SECONDS)).isInstanceOf(TimeoutException.class);
+      assertThat(clock.millis() - start).isEqualTo(300_000);
+      CompletableFuture.allOf(future).join();
+      assertThat(clock.millis() - start).isEqualTo(500_000);
+    });
     assertThatThrownBy(() -> run(_ -> new CompletableFuture<>().join()))
         .hasMessageContainingAll("virtual hour", "RealTimeTest.java:");
   }
@@ -153,21 +149,18 @@ class RealTimeTest {
         var test =
             new FutureTask<>(
                 () ->
-                    run(
-                        cluster ->
-                            cluster
-                                .deploy(
-                                    _ -> {
-                                      shared.lock();
-                                      try {
-                                        return new CompletableFuture<>()
-                                            .completeOnTimeout(1, 900, SECONDS);
-                                      } finally {
-                                        shared.unlock();
-                                      }
-                                    })
-                                .on(1)
-                                .join()),
+                    run(cluster ->
+                        cluster
+                            .deploy(_ -> {
+                              shared.lock();
+                              try {
+                                return new CompletableFuture<>().completeOnTimeout(1, 900, SECONDS);
+                              } finally {
+                                shared.unlock();
+                              }
+                            })
+                            .on(1)
+                            .join()),
                 0);
         tests.add(test);
         Thread thread = builder.start(test);

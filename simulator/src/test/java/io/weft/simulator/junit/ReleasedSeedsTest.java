@@ -37,14 +37,13 @@ class ReleasedSeedsTest {
       int hosts, int seeds, Fault[] kinds, MemberCluster.Application<?> application) {
     return Simulation.members(hosts)
         .seeds(seeds)
-        .run(
-            cluster -> {
-              cluster.deploy(application);
-              cluster.randomFaults(ofMinutes(1), kinds);
-              cluster.advance(ofSeconds(45));
-              cluster.heal();
-              cluster.randomFaults(ofSeconds(30), kinds);
-            })
+        .run(cluster -> {
+          cluster.deploy(application);
+          cluster.randomFaults(ofMinutes(1), kinds);
+          cluster.advance(ofSeconds(45));
+          cluster.heal();
+          cluster.randomFaults(ofSeconds(30), kinds);
+        })
         .stream()
         .map(RunResult::notes)
         .toList();

@@ -33,20 +33,19 @@ class ServiceReportTest {
   private void chargeTwice(MemberCluster cluster) {
     int[] charges = {0};
     var members =
-        cluster.deploy(
-            host -> {
-              var member = host.membership().start();
-              Files.writeString(host.disk().resolve("ledger"), "unsynced");
-              member.answer("balance", _ -> new byte[] {0, 7});
-              member.handle(
-                  "charge",
-                  _ -> {
-                    System.out.println("charge " + ++charges[0] + " </script><b>");
-                    log.writeBytes("INFO booked\n".getBytes(UTF_8));
-                    return CompletableFuture.completedFuture("ok".getBytes(UTF_8));
-                  });
-              return member;
-            });
+        cluster.deploy(host -> {
+          var member = host.membership().start();
+          Files.writeString(host.disk().resolve("ledger"), "unsynced");
+          member.answer("balance", _ -> new byte[] {0, 7});
+          member.handle(
+              "charge",
+              _ -> {
+                System.out.println("charge " + ++charges[0] + " </script><b>");
+                log.writeBytes("INFO booked\n".getBytes(UTF_8));
+                return CompletableFuture.completedFuture("ok".getBytes(UTF_8));
+              });
+          return member;
+        });
     cluster.always("one charge per order", () -> charges[0] <= 2);
     cluster.advance(ofSeconds(5));
     var shop = members.on(1);
@@ -136,11 +135,10 @@ class ServiceReportTest {
       if (round == 10) {
         history.read("other").on(1).ok(0);
         var scheduler = hosts.on(3).getKey().scheduler();
-        scheduler.execute(
-            () -> {
-              History.Call read = history.read("<i>k");
-              var _ = scheduler.schedule(() -> read.ok(7), 5, TimeUnit.MILLISECONDS);
-            });
+        scheduler.execute(() -> {
+          History.Call read = history.read("<i>k");
+          var _ = scheduler.schedule(() -> read.ok(7), 5, TimeUnit.MILLISECONDS);
+        });
       }
       cluster.advance(Duration.ofMillis(10));
     }
@@ -230,11 +228,10 @@ class ServiceReportTest {
   void aPassingSeedDecodesNothing() {
     List<String> decoded = new ArrayList<>();
     Simulation.members(3)
-        .run(
-            cluster -> {
-              cluster.decodePayloads((kind, _, _) -> decoded.add(kind));
-              staleRead(cluster, 3);
-            });
+        .run(cluster -> {
+          cluster.decodePayloads((kind, _, _) -> decoded.add(kind));
+          staleRead(cluster, 3);
+        });
     assertThat(decoded).isEmpty();
   }
 

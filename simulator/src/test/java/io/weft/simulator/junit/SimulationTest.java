@@ -36,15 +36,13 @@ class SimulationTest {
   }
 
   private String failureOf(Consumer<Host> application) {
-    return failure(
-        cluster -> {
-          cluster.deploy(
-              host -> {
-                application.accept(host);
-                return host;
-              });
-          cluster.advance(ofSeconds(1));
-        });
+    return failure(cluster -> {
+      cluster.deploy(host -> {
+        application.accept(host);
+        return host;
+      });
+      cluster.advance(ofSeconds(1));
+    });
   }
 
   private static void nobodyFails(MemberCluster cluster) {
@@ -81,36 +79,33 @@ class SimulationTest {
     assertThat(failureOf(host -> host.scheduler().execute(() -> assertThat(host.name()).isEmpty())))
         .contains("at SimulationTest.java:", "h1");
     assertThat(
-            failure(
-                cluster -> {
-                  cluster
-                      .deploy(host -> host.membership().start())
-                      .on(1)
-                      .listen(event -> assertThat(event).isNull());
-                  cluster.advance(ofSeconds(1));
-                }))
+            failure(cluster -> {
+              cluster
+                  .deploy(host -> host.membership().start())
+                  .on(1)
+                  .listen(event -> assertThat(event).isNull());
+              cluster.advance(ofSeconds(1));
+            }))
         .contains("MemberJoined");
   }
 
   @Test
   void aScriptCannotPassByAccident() {
     assertThat(
-            failure(
-                cluster -> {
-                  cluster.randomFaults(ofMinutes(1));
-                  cluster.heal();
-                }))
+            failure(cluster -> {
+              cluster.randomFaults(ofMinutes(1));
+              cluster.heal();
+            }))
         .contains("call advance() first");
     assertThat(
-            failure(
-                cluster ->
-                    cluster.await(
-                        "too slow",
-                        ofSeconds(1),
-                        () -> {
-                          cluster.advance(ofSeconds(2));
-                          return true;
-                        })))
+            failure(cluster ->
+                cluster.await(
+                    "too slow",
+                    ofSeconds(1),
+                    () -> {
+                      cluster.advance(ofSeconds(2));
+                      return true;
+                    })))
         .contains("too slow");
     assertThat(
             failure(
@@ -135,14 +130,12 @@ class SimulationTest {
   @Test
   void aRealClockIsReportedWithTheFirstDifference() {
     assertThat(
-            failure(
-                cluster -> {
-                  Membership second = cluster.deploy(host -> host.membership().start()).on(2);
-                  cluster.advance(ofSeconds(5));
-                  second.put(
-                      "time", Long.toString(System.nanoTime()).getBytes(StandardCharsets.UTF_8));
-                  cluster.advance(ofSeconds(1));
-                }))
+            failure(cluster -> {
+              Membership second = cluster.deploy(host -> host.membership().start()).on(2);
+              cluster.advance(ofSeconds(5));
+              second.put("time", Long.toString(System.nanoTime()).getBytes(StandardCharsets.UTF_8));
+              cluster.advance(ofSeconds(1));
+            }))
         .contains("not deterministic", "first run: at 5.", "h2's record sent (time): ");
   }
 
@@ -150,18 +143,15 @@ class SimulationTest {
   void aMessageThatDiffersIsShownFromNearItsFirstDifference() {
     AtomicInteger shared = new AtomicInteger();
     assertThat(
-            failure(
-                cluster -> {
-                  Deployment<Membership> members = cluster.deploy(h -> h.membership().start());
-                  cluster.advance(ofSeconds(5));
-                  String text = "x".repeat(500) + "\0round " + shared.incrementAndGet();
-                  byte[] payload = text.getBytes(StandardCharsets.UTF_8);
-                  var _ =
-                      members
-                          .on(1)
-                          .request(members.on(2).self().id(), "merge", payload, ofSeconds(1));
-                  cluster.advance(ofSeconds(1));
-                }))
+            failure(cluster -> {
+              Deployment<Membership> members = cluster.deploy(h -> h.membership().start());
+              cluster.advance(ofSeconds(5));
+              String text = "x".repeat(500) + "\0round " + shared.incrementAndGet();
+              byte[] payload = text.getBytes(StandardCharsets.UTF_8);
+              var _ =
+                  members.on(1).request(members.on(2).self().id(), "merge", payload, ofSeconds(1));
+              cluster.advance(ofSeconds(1));
+            }))
         .contains("not deterministic", "h1's request sent (merge), peer h2: \"...xxx")
         .containsSubsequence("first run:", "x\\x00round 1\"", "replay:", "x\\x00round 2\"");
   }
@@ -169,15 +159,14 @@ class SimulationTest {
   @Test
   void theShrunkFaultsPrecedeALongMessage() {
     String message =
-        failure(
-            cluster -> {
-              Deployment<Host> hosts = cluster.deploy(host -> host);
-              cluster.randomFaults(ofMinutes(1), Fault.CRASH);
-              cluster.advance(ofSeconds(1));
-              if (hosts.running().size() < 3) {
-                throw new AssertionError("a host is down\nmore details");
-              }
-            });
+        failure(cluster -> {
+          Deployment<Host> hosts = cluster.deploy(host -> host);
+          cluster.randomFaults(ofMinutes(1), Fault.CRASH);
+          cluster.advance(ofSeconds(1));
+          if (hosts.running().size() < 3) {
+            throw new AssertionError("a host is down\nmore details");
+          }
+        });
     assertThat(message)
         .matches("(?s)Seed [^\n]*down\nShrunk [^\n]*down\n  [^\n]*crash.*\nmore details\n.*");
   }
@@ -185,15 +174,14 @@ class SimulationTest {
   @Test
   void aHistoryIsCheckedUnaskedAfterTheLastFault() {
     assertThat(
-            failure(
-                cluster -> {
-                  History<Integer> history = cluster.history(0);
-                  history.write("k", 1).ok(null);
-                  history.assertLinearizable();
-                  Runnable stale = () -> history.read("k").ok(0);
-                  cluster.deploy(host -> host.scheduler().schedule(stale, 9, TimeUnit.SECONDS), 1);
-                  cluster.randomFaults(ofSeconds(10), Fault.LOSS);
-                }))
+            failure(cluster -> {
+              History<Integer> history = cluster.history(0);
+              history.write("k", 1).ok(null);
+              history.assertLinearizable();
+              Runnable stale = () -> history.read("k").ok(0);
+              cluster.deploy(host -> host.scheduler().schedule(stale, 9, TimeUnit.SECONDS), 1);
+              cluster.randomFaults(ofSeconds(10), Fault.LOSS);
+            }))
         .contains("at 10.000 s: history: key 'k' is not linearizable", "is the initial one");
   }
 
@@ -214,11 +202,10 @@ class SimulationTest {
   @Test
   void aRealThreadThatCallsTheSimulationIsReported() {
     assertThat(
-            failure(
-                cluster -> {
-                  var clock = cluster.deploy(Host::clock).on(1);
-                  Thread.ofPlatform().start(new FutureTask<>(clock::millis)).join();
-                }))
+            failure(cluster -> {
+              var clock = cluster.deploy(Host::clock).on(1);
+              Thread.ofPlatform().start(new FutureTask<>(clock::millis)).join();
+            }))
         .contains("not deterministic", "called into the simulation");
   }
 

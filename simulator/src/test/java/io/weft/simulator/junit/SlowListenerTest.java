@@ -31,11 +31,10 @@ class SlowListenerTest {
     members.on(2).listenGaps(gap -> reported.addAndGet(gap.count()));
     members
         .on(2)
-        .listenEvents(
-            _ -> {
-              database.join();
-              received.incrementAndGet();
-            });
+        .listenEvents(_ -> {
+          database.join();
+          received.incrementAndGet();
+        });
     for (int accepted = 0; accepted < EVENTS; ) {
       try {
         members.on(1).event("evict", new byte[8]);

@@ -52,10 +52,9 @@ class SwarmFaultsTest {
         () ->
             members.members().stream()
                 .filter(member -> !member.id().equals(members.self().id()))
-                .forEach(
-                    member -> {
-                      var _ = members.request(member.id(), name, new byte[1], ofSeconds(1));
-                    });
+                .forEach(member -> {
+                  var _ = members.request(member.id(), name, new byte[1], ofSeconds(1));
+                });
     var _ = host.scheduler().scheduleAtFixedRate(send, millis, millis, TimeUnit.MILLISECONDS);
   }
 
@@ -74,14 +73,13 @@ class SwarmFaultsTest {
     List<RunResult> runs =
         Simulation.members(3)
             .seeds(20)
-            .run(
-                cluster -> {
-                  cluster.deploy(host -> chatter(host, () -> {}));
-                  cluster.swarmFaults(ofSeconds(20));
-                  cluster.advance(ofSeconds(20));
-                  assertThat(cluster.running()).hasSize(3);
-                  cluster.await("all are alive", ofMinutes(2), () -> allAlive(cluster));
-                });
+            .run(cluster -> {
+              cluster.deploy(host -> chatter(host, () -> {}));
+              cluster.swarmFaults(ofSeconds(20));
+              cluster.advance(ofSeconds(20));
+              assertThat(cluster.running()).hasSize(3);
+              cluster.await("all are alive", ofMinutes(2), () -> allAlive(cluster));
+            });
 
     assertThat(runs).allSatisfy(run -> assertThat(kinds(run)).hasSizeLessThanOrEqualTo(5));
     assertThat(runs.stream().flatMap(run -> kinds(run).stream()).distinct()).hasSizeGreaterThan(5);
@@ -134,15 +132,14 @@ class SwarmFaultsTest {
     List<RunResult> runs =
         Simulation.members(3)
             .seeds(Tries.of(5))
-            .run(
-                cluster -> {
-                  cluster.deploy(host -> chatter(host, () -> {}));
-                  cluster.swarmFaults(ofMinutes(10), SwarmFault.CRASH);
-                  cluster.advance(ofSeconds(10));
-                  cluster.heal();
-                  assertThat(cluster.running()).hasSize(3);
-                  cluster.advance(ofSeconds(30));
-                });
+            .run(cluster -> {
+              cluster.deploy(host -> chatter(host, () -> {}));
+              cluster.swarmFaults(ofMinutes(10), SwarmFault.CRASH);
+              cluster.advance(ofSeconds(10));
+              cluster.heal();
+              assertThat(cluster.running()).hasSize(3);
+              cluster.advance(ofSeconds(30));
+            });
 
     for (RunResult run : runs) {
       assertThat(kinds(run)).containsExactly("crash");
@@ -157,14 +154,13 @@ class SwarmFaultsTest {
     for (boolean swarm : List.of(false, true)) {
       RunResult run =
           Simulation.members(3)
-              .run(
-                  cluster -> {
-                    cluster.deploy(host -> chatter(host, () -> {}));
-                    if (swarm) {
-                      cluster.swarmFaults(ofSeconds(30), SwarmFault.HOLD);
-                    }
-                    cluster.randomFaults(ofSeconds(30), Fault.PARTITION, Fault.LOSS, Fault.CRASH);
-                  })
+              .run(cluster -> {
+                cluster.deploy(host -> chatter(host, () -> {}));
+                if (swarm) {
+                  cluster.swarmFaults(ofSeconds(30), SwarmFault.HOLD);
+                }
+                cluster.randomFaults(ofSeconds(30), Fault.PARTITION, Fault.LOSS, Fault.CRASH);
+              })
               .getFirst();
       assertThat(kinds(run).contains("hold")).isEqualTo(swarm);
       schedules.add(run.notes().stream().filter(note -> !note.contains("hold")).toList());
@@ -177,13 +173,11 @@ class SwarmFaultsTest {
     Simulation<MemberCluster> two = Simulation.members(2).reports(reports);
     assertThatThrownBy(() -> two.run(c -> c.swarmFaults(ofSeconds(5), SwarmFault.BRIDGE)))
         .hasMessageContaining("need more than 2 hosts");
-    assertThatThrownBy(
-            () ->
-                two.run(
-                    cluster -> {
-                      cluster.swarmFaults(ofSeconds(5));
-                      cluster.heal();
-                    }))
+    assertThatThrownBy(() ->
+            two.run(cluster -> {
+              cluster.swarmFaults(ofSeconds(5));
+              cluster.heal();
+            }))
         .hasMessageContaining("call advance() first");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SwarmFault.allExcept(SwarmFault.values()));

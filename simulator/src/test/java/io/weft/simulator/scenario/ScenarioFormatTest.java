@@ -228,12 +228,11 @@ class ScenarioFormatTest {
     assertThat(Scenarios.concrete(concrete, 7)).isEqualTo(concrete);
     assertThat(concrete.faults())
         .isNotEmpty()
-        .allSatisfy(
-            f -> {
-              assertThat(f.effect()).isNotInstanceOf(Effect.Random.class);
-              assertThat(f.atMillis()).isBetween(5_000L, 60_000L);
-              assertThat(f.endMillis()).isLessThanOrEqualTo(60_000L);
-            });
+        .allSatisfy(f -> {
+          assertThat(f.effect()).isNotInstanceOf(Effect.Random.class);
+          assertThat(f.atMillis()).isBetween(5_000L, 60_000L);
+          assertThat(f.endMillis()).isLessThanOrEqualTo(60_000L);
+        });
   }
 
   @Test

@@ -93,13 +93,12 @@ class SwarmSettingsTest {
 
   static Stream<SortedMap<String, String>> limits() {
     return SwarmSettings.GENERATED.stream()
-        .flatMap(
-            key -> {
-              SettingRange range = SettingRange.of(key);
-              return Stream.of(range.min(), range.max())
-                  .filter(value -> value != range.defaultValue())
-                  .map(value -> only(key, value));
-            });
+        .flatMap(key -> {
+          SettingRange range = SettingRange.of(key);
+          return Stream.of(range.min(), range.max())
+              .filter(value -> value != range.defaultValue())
+              .map(value -> only(key, value));
+        });
   }
 
   private static SortedMap<String, String> only(String key, long value) {

@@ -33,12 +33,11 @@ class ShrinkerTest {
       if (there && fault.effect() instanceof Effect.Crash && fault.hosts().contains(2)) {
         boolean cut =
             scenario.faults().stream()
-                .anyMatch(
-                    f ->
-                        f.effect() instanceof Effect.Partition p
-                            && f.atMillis() <= fault.atMillis()
-                            && f.endMillis() >= fault.atMillis()
-                            && p.groups().stream().noneMatch(g -> g.contains(1) && g.contains(2)));
+                .anyMatch(f ->
+                    f.effect() instanceof Effect.Partition p
+                        && f.atMillis() <= fault.atMillis()
+                        && f.endMillis() >= fault.atMillis()
+                        && p.groups().stream().noneMatch(g -> g.contains(1) && g.contains(2)));
         if (cut) {
           return Optional.of(new Violation("INV-IPAM-1", fault.atMillis() * 1_000_000, "seen"));
         }

@@ -41,11 +41,10 @@ class PersistentMapTest {
   void oneChangeCostsLogarithmicallyManyComparisons() {
     AtomicInteger comparisons = new AtomicInteger();
     PersistentMap<Integer, Integer> map =
-        PersistentMap.empty(
-            (a, b) -> {
-              comparisons.incrementAndGet();
-              return Integer.compare(a, b);
-            });
+        PersistentMap.empty((a, b) -> {
+          comparisons.incrementAndGet();
+          return Integer.compare(a, b);
+        });
     for (int key = 0; key < 50_000; key++) {
       map = map.with(key, key);
     }

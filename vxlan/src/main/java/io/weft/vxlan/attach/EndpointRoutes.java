@@ -91,12 +91,11 @@ public final class EndpointRoutes implements Manager {
 
     boolean needsRoutes() {
       return members.stream()
-          .anyMatch(
-              e ->
-                  !e.network.target.nextHops().isEmpty()
-                      || !e.network.target.unreachable().isEmpty()
-                      || e.hasOutsideClients()
-                      || hasSibling(e));
+          .anyMatch(e ->
+              !e.network.target.nextHops().isEmpty()
+                  || !e.network.target.unreachable().isEmpty()
+                  || e.hasOutsideClients()
+                  || hasSibling(e));
     }
   }
 
@@ -149,13 +148,12 @@ public final class EndpointRoutes implements Manager {
       new TreeMap<>(unresolved).forEach(this::place);
     }
     if (adopt || depth == ReconcileDepth.RESYNC) {
-      namespaces.forEach(
-          (id, namespace) -> {
-            namespace.mayHaveRoutes |= adopt; // those of the previous agent
-            if (namespace.mayHaveRoutes) {
-              unaudited.add(id);
-            }
-          });
+      namespaces.forEach((id, namespace) -> {
+        namespace.mayHaveRoutes |= adopt; // those of the previous agent
+        if (namespace.mayHaveRoutes) {
+          unaudited.add(id);
+        }
+      });
     }
     int audits = adopt || depth != ReconcileDepth.CHANGES ? AUDITS_PER_PASS : 0;
     for (int i = 0; i < audits && !unaudited.isEmpty(); i++) {

@@ -18,12 +18,10 @@ public record RouteLimit(String netns, MacAddress mac, InetAddress via, int mtu)
     try (Kernel inside = host.enter(netns)) {
       EndpointInterface.find(inside, mac)
           .filter(link -> mtu < link.mtu() || leadsElsewhere(inside, link))
-          .ifPresent(
-              link ->
-                  inside.change(
-                      new KernelChange.PutRoute(
-                          Route.byDefault(via, link.name(), 0)
-                              .withMtu(mtu < link.mtu() ? mtu : 0))));
+          .ifPresent(link ->
+              inside.change(
+                  new KernelChange.PutRoute(
+                      Route.byDefault(via, link.name(), 0).withMtu(mtu < link.mtu() ? mtu : 0))));
     }
   }
 
@@ -31,10 +29,9 @@ public record RouteLimit(String netns, MacAddress mac, InetAddress via, int mtu)
   private boolean leadsElsewhere(Kernel inside, LinkState link) {
     IpPrefix anywhere = Route.anywhere(via instanceof Inet6Address);
     return inside.routes(Route.MAIN_TABLE).stream()
-        .anyMatch(
-            r ->
-                r.destination().equals(anywhere)
-                    && r.device().equals(link.name())
-                    && !via.equals(r.via()));
+        .anyMatch(r ->
+            r.destination().equals(anywhere)
+                && r.device().equals(link.name())
+                && !via.equals(r.via()));
   }
 }

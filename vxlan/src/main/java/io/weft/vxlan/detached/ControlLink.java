@@ -347,14 +347,13 @@ final class ControlLink implements AutoCloseable {
   }
 
   List<FdbUpdate> readUpdates() throws IOException {
-    return readList(
-        () -> {
-          Map<MacAddress, Optional<InetAddress>> peers = new HashMap<>();
-          for (int count = in.readInt(); count > 0; count--) {
-            peers.put(new MacAddress(in.readLong()), readOptional(this::readAddress));
-          }
-          return new FdbUpdate(in.readInt(), in.readInt(), in.readBoolean(), peers);
-        });
+    return readList(() -> {
+      Map<MacAddress, Optional<InetAddress>> peers = new HashMap<>();
+      for (int count = in.readInt(); count > 0; count--) {
+        peers.put(new MacAddress(in.readLong()), readOptional(this::readAddress));
+      }
+      return new FdbUpdate(in.readInt(), in.readInt(), in.readBoolean(), peers);
+    });
   }
 
   void writeReport(Report report) throws IOException {

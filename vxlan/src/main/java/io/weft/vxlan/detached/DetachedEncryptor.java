@@ -180,13 +180,12 @@ public final class DetachedEncryptor implements Encryptor {
     Optional<String> refusal;
     try {
       refusal =
-          call(
-              () -> {
-                link.writeRequest(request);
-                body.write();
-                link.flush();
-                return Optional.ofNullable(link.readText());
-              });
+          call(() -> {
+            link.writeRequest(request);
+            body.write();
+            link.flush();
+            return Optional.ofNullable(link.readText());
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

@@ -152,10 +152,9 @@ public final class EncryptorMain {
   }
 
   private @Nullable String publish(DesiredState desired, FormerKeys former) {
-    return attempt(
-        () ->
-            encryptor.publish(
-                former.addedTo(desired, encryptor::hasReceived), former.forwarding(desired)));
+    return attempt(() ->
+        encryptor.publish(
+            former.addedTo(desired, encryptor::hasReceived), former.forwarding(desired)));
   }
 
   /** Runs a change, and returns its error message or null on success. */

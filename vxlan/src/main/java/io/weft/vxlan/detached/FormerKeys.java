@@ -89,10 +89,9 @@ final class FormerKeys {
     }
     left = needed;
     scopes.keySet().removeIf(desired::isSettled);
-    scopes.forEach(
-        (peer, former) ->
-            all.computeIfPresent(
-                peer, (_, now) -> now.withScope(FrameScope.inherit(former, now.scope()))));
+    scopes.forEach((peer, former) ->
+        all.computeIfPresent(
+            peer, (_, now) -> now.withScope(FrameScope.inherit(former, now.scope()))));
     return List.copyOf(all.values());
   }
 }

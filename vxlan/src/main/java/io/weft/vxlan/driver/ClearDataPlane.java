@@ -97,23 +97,9 @@ final class ClearDataPlane implements DataPlane {
     return desired.tunnels().stream()
         .map(tunnel -> tunnel.peer())
         .sorted(AddressOrder.BY_OCTETS)
-        .map(
-            peer ->
-                new TunnelStats(
-                    peer,
-                    DriverKind.CLEAR,
-                    TunnelState.UP,
-                    mtu,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    null,
-                    null))
+        .map(peer ->
+            new TunnelStats(
+                peer, DriverKind.CLEAR, TunnelState.UP, mtu, 0, 0, 0, 0, 0, 0, 0, 0, null, null))
         .toList();
   }
 

@@ -44,10 +44,9 @@ public final class DriverProbe {
         yield found.usable()
             ? KernelFeatures.missing(config)
                 .map(feature -> "the kernel lacks " + feature)
-                .or(
-                    () ->
-                        LowPorts.unprivileged()
-                            .map(cause -> cause + ", so users could forge the kernel's frames"))
+                .or(() ->
+                    LowPorts.unprivileged()
+                        .map(cause -> cause + ", so users could forge the kernel's frames"))
                 .map(reason -> new Result(DriverKind.USER, reason))
                 .orElse(new Result(DriverKind.KERNEL, found.reason()))
             : new Result(DriverKind.USER, "no kernel ESP with AES-GCM");
@@ -63,13 +62,12 @@ public final class DriverProbe {
   public static AeadProvider crypto(DataPlaneConfig config) {
     String wanted = config.tuning().crypto();
     return CryptoLadder.choose(wanted)
-        .orElseThrow(
-            () ->
-                new DriverUnavailableException(
-                    "esp.crypto is '"
-                        + wanted
-                        + "', which is not available: install its library (libssl3, or on x86 with AVX2"
-                        + " libipsec-mb2 or -mb1), or use 'auto'"));
+        .orElseThrow(() ->
+            new DriverUnavailableException(
+                "esp.crypto is '"
+                    + wanted
+                    + "', which is not available: install its library (libssl3, or on x86 with AVX2"
+                    + " libipsec-mb2 or -mb1), or use 'auto'"));
   }
 
   private static XfrmProbe.Result probe(DataPlaneConfig config) {

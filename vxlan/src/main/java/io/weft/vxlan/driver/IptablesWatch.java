@@ -129,22 +129,21 @@ final class IptablesWatch implements AutoCloseable {
     lookedNanos = now;
     List<String> found = new ArrayList<>();
     List<ApplyFailure> failed = new ArrayList<>();
-    host.run(
-        () -> {
-          for (Backend backend : backends(table)) {
-            try {
-              synchronized (IptablesWatch.class) { // or two threads could add the same rule
-                repair.run(backend, found);
-              }
-            } catch (IOException e) {
-              failed.add(new ApplyFailure(null, consequence + ": " + e.getMessage()));
-              if (e instanceof InterruptedIOException) {
-                pausedUntilNanos = System.nanoTime() + HUNG_PAUSE_NANOS;
-                break;
-              }
-            }
+    host.run(() -> {
+      for (Backend backend : backends(table)) {
+        try {
+          synchronized (IptablesWatch.class) { // or two threads could add the same rule
+            repair.run(backend, found);
           }
-        });
+        } catch (IOException e) {
+          failed.add(new ApplyFailure(null, consequence + ": " + e.getMessage()));
+          if (e instanceof InterruptedIOException) {
+            pausedUntilNanos = System.nanoTime() + HUNG_PAUSE_NANOS;
+            break;
+          }
+        }
+      }
+    });
     changed = !found.isEmpty(); // a second flush would bring back the outline of before the fix
     failures = next.isEmpty() ? List.of() : failed; // a rule that is left over opens nothing
     return new ApplyReport(found, same ? found : List.of(), failures);
@@ -163,13 +162,12 @@ final class IptablesWatch implements AutoCloseable {
    */
   static List<Backend> backends(String table) {
     return Stream.of(LegacyOutline.values())
-        .flatMap(
-            family ->
-                Stream.concat(
-                        find(family, "-nft")
-                            .filter(_ -> hasNftTable(table, family == LegacyOutline.IPV6)),
-                        find(family, "-legacy").filter(_ -> family.exists(table)))
-                    .map(program -> new Backend(program, table, family == LegacyOutline.IPV6)))
+        .flatMap(family ->
+            Stream.concat(
+                    find(family, "-nft")
+                        .filter(_ -> hasNftTable(table, family == LegacyOutline.IPV6)),
+                    find(family, "-legacy").filter(_ -> family.exists(table)))
+                .map(program -> new Backend(program, table, family == LegacyOutline.IPV6)))
         .toList();
   }
 

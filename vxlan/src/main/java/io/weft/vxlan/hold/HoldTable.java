@@ -93,13 +93,12 @@ final class HoldTable {
   void apply(List<DesiredNetwork> desired, Set<InetAddress> nowKeyed) {
     Map<Integer, DesiredNetwork> next =
         desired.stream().collect(Collectors.toMap(DesiredNetwork::vni, network -> network));
-    networks.forEach(
-        (vni, before) -> {
-          floods(before, keyed).forEach(contents::remove);
-          if (!next.containsKey(vni)) {
-            before.fdb().forEach((mac, peer) -> move(before, mac, peer, null));
-          }
-        });
+    networks.forEach((vni, before) -> {
+      floods(before, keyed).forEach(contents::remove);
+      if (!next.containsKey(vni)) {
+        before.fdb().forEach((mac, peer) -> move(before, mac, peer, null));
+      }
+    });
     for (DesiredNetwork network : desired) {
       floods(network, nowKeyed).forEach(contents::add);
       DesiredNetwork before = networks.get(network.vni());

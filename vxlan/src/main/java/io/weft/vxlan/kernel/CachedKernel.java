@@ -120,13 +120,12 @@ public final class CachedKernel implements Kernel {
       return addressList;
     }
     List<InterfaceAddress> all = new ArrayList<>();
-    addresses.forEach(
-        (index, prefixes) -> {
-          String name = names.get(index);
-          if (name != null) {
-            prefixes.forEach(prefix -> all.add(new InterfaceAddress(name, prefix)));
-          }
-        });
+    addresses.forEach((index, prefixes) -> {
+      String name = names.get(index);
+      if (name != null) {
+        prefixes.forEach(prefix -> all.add(new InterfaceAddress(name, prefix)));
+      }
+    });
     addressList = List.copyOf(all);
     return addressList;
   }

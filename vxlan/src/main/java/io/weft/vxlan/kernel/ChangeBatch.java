@@ -188,10 +188,9 @@ final class ChangeBatch {
       results
           .get(i)
           .filter(refused -> !forgiven(refused, request.leniency()))
-          .ifPresent(
-              refused ->
-                  failures.add(
-                      new ChangeFailure(request.change(), failure(request.change(), refused))));
+          .ifPresent(refused ->
+              failures.add(
+                  new ChangeFailure(request.change(), failure(request.change(), refused))));
     }
   }
 

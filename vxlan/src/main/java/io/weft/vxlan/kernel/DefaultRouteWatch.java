@@ -24,10 +24,9 @@ public final class DefaultRouteWatch implements AutoCloseable {
   public boolean await(int timeoutMillis) {
     int _ = Descriptors.tryPoll(polled.segment(), 1, timeoutMillis);
     return routes.take().stream()
-        .anyMatch(
-            message ->
-                message.type() == RouteCodec.RTM_NEWROUTE
-                    && message.payload().get(DESTINATION_LENGTH_OFFSET) == 0);
+        .anyMatch(message ->
+            message.type() == RouteCodec.RTM_NEWROUTE
+                && message.payload().get(DESTINATION_LENGTH_OFFSET) == 0);
   }
 
   @Override

@@ -33,11 +33,10 @@ public final class RouteTables {
     return Files.readAllLines(Path.of("/proc/thread-self/net", ipv6 ? "ipv6_route" : "route"))
         .stream()
         .map(line -> line.split("\\s+", -1))
-        .anyMatch(
-            fields ->
-                ipv6
-                    ? fields[1].equals("00") && !fields[9].equals("lo")
-                    : fields[7].equals("00000000"));
+        .anyMatch(fields ->
+            ipv6
+                ? fields[1].equals("00") && !fields[9].equals("lo")
+                : fields[7].equals("00000000"));
   }
 
   /**

@@ -162,13 +162,12 @@ public final class KernelPaths implements AutoCloseable {
    */
   private DesiredForwarding withOwnLinks(DesiredForwarding forwarding, TunnelSpis spis) {
     List<RelayEntry> entries = new ArrayList<>();
-    hops.forEach(
-        (peer, hop) -> {
-          if (hop instanceof TunnelPath.Link) {
-            spis.outbound(peer)
-                .forEach(spi -> entries.add(new RelayEntry(new TunnelPath.Udp(esp), spi, hop)));
-          }
-        });
+    hops.forEach((peer, hop) -> {
+      if (hop instanceof TunnelPath.Link) {
+        spis.outbound(peer)
+            .forEach(spi -> entries.add(new RelayEntry(new TunnelPath.Udp(esp), spi, hop)));
+      }
+    });
     entries.addAll(forwarding.relays());
     return new DesiredForwarding(forwarding.pathProbes(), forwarding.onDemand(), entries);
   }

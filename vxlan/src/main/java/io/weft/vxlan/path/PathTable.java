@@ -141,16 +141,14 @@ final class PathTable {
 
   private void listSenders(Map<InetAddress, Set<Integer>> inbound) {
     Set<SetElement> next = new HashSet<>();
-    inbound.forEach(
-        (peer, spis) -> {
-          if ((peer instanceof Inet6Address) == ipv6) {
-            spis.forEach(
-                spi ->
-                    next.add(
-                        SetElement.of(senders.name(), RuleWriter.networkOrder(spi))
-                            .mappedTo(peer.getAddress())));
-          }
-        });
+    inbound.forEach((peer, spis) -> {
+      if ((peer instanceof Inet6Address) == ipv6) {
+        spis.forEach(spi ->
+            next.add(
+                SetElement.of(senders.name(), RuleWriter.networkOrder(spi))
+                    .mappedTo(peer.getAddress())));
+      }
+    });
     next.forEach(elements::add);
     listed.forEach(elements::remove);
     listed = next;
@@ -182,13 +180,12 @@ final class PathTable {
     rules.chain(INPUT, TableChange.INPUT, KernelIds.CHAIN_PATH_REWRITE);
     desired
         .watched()
-        .forEach(
-            (peer, spis) -> {
-              rules.counter(counter(peer));
-              toEspPort(rules.rule(INPUT).from(List.of(peer)), List.copyOf(spis))
-                  .count(counter(peer))
-                  .accept();
-            });
+        .forEach((peer, spis) -> {
+          rules.counter(counter(peer));
+          toEspPort(rules.rule(INPUT).from(List.of(peer)), List.copyOf(spis))
+              .count(counter(peer))
+              .accept();
+        });
     // After decryption, so that the kernel keeps reporting the real source.
     rules.rule(INPUT).openedBy(Xfrm.REQUEST_ID).setSource(ipv6, senders).accept();
     rules.counter(DIVERTED);

@@ -130,9 +130,8 @@ final class ScopeRules {
   private List<NamedSet> prefixes(boolean ipv6, int at) {
     return prefixSets.stream()
         .filter(set -> set.startsWith(family(ipv6)))
-        .map(
-            set ->
-                NamedSet.of(set, peer, VNI, Field.source(ipv6).inUdpAt(at).prefix(lengthOf(set))))
+        .map(set ->
+            NamedSet.of(set, peer, VNI, Field.source(ipv6).inUdpAt(at).prefix(lengthOf(set))))
         .toList();
   }
 

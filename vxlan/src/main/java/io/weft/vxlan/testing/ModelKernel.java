@@ -76,14 +76,13 @@ public final class ModelKernel implements Kernel {
     List<FdbEntry> fdb = new ArrayList<>();
     List<BridgeFdbEntry> bridgeFdb = new ArrayList<>();
     List<Neighbour> neighbours = new ArrayList<>();
-    entries.forEach(
-        (device, own) -> {
-          own.fdb()
-              .forEach((mac, vteps) -> vteps.forEach(to -> fdb.add(new FdbEntry(device, mac, to))));
-          own.bridgeFdb()
-              .forEach((mac, fixed) -> bridgeFdb.add(new BridgeFdbEntry(device, mac, fixed)));
-          own.neighbours().forEach((ip, mac) -> neighbours.add(new Neighbour(device, ip, mac)));
-        });
+    entries.forEach((device, own) -> {
+      own.fdb()
+          .forEach((mac, vteps) -> vteps.forEach(to -> fdb.add(new FdbEntry(device, mac, to))));
+      own.bridgeFdb()
+          .forEach((mac, fixed) -> bridgeFdb.add(new BridgeFdbEntry(device, mac, fixed)));
+      own.neighbours().forEach((ip, mac) -> neighbours.add(new Neighbour(device, ip, mac)));
+    });
     return new KernelState(links(), fdb, bridgeFdb, neighbours);
   }
 
@@ -258,12 +257,11 @@ public final class ModelKernel implements Kernel {
     if (bridge == null) {
       throw refused(Kind.UNSUPPORTED, change.device() + " is not a bridge's port");
     }
-    entries.forEach(
-        (port, own) -> {
-          if (own.bridgeFdb().containsKey(change.mac()) && bridge.equals(require(port).master())) {
-            applyToEntries(new KernelChange.RemoveBridgeFdb(port, change.mac()));
-          }
-        });
+    entries.forEach((port, own) -> {
+      if (own.bridgeFdb().containsKey(change.mac()) && bridge.equals(require(port).master())) {
+        applyToEntries(new KernelChange.RemoveBridgeFdb(port, change.mac()));
+      }
+    });
     applyToEntries(change);
   }
 

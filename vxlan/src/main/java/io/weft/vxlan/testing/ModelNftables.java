@@ -83,13 +83,12 @@ public final class ModelNftables implements Nftables {
   public Optional<TableListing> list(Table table) {
     return Optional.ofNullable(tables.get(table))
         .filter(stored -> stored.exists)
-        .map(
-            stored ->
-                new TableListing(
-                    true,
-                    new TreeMap<>(stored.chains),
-                    new TreeSet<>(stored.sets.keySet()),
-                    new TreeSet<>(stored.counters)));
+        .map(stored ->
+            new TableListing(
+                true,
+                new TreeMap<>(stored.chains),
+                new TreeSet<>(stored.sets.keySet()),
+                new TreeSet<>(stored.counters)));
   }
 
   @Override

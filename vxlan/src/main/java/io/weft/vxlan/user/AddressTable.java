@@ -25,18 +25,17 @@ final class AddressTable<T> {
     high = new long[size];
     low = new long[size];
     values = new Object[size];
-    entries.forEach(
-        (address, value) -> {
-          long h = high(address);
-          long l = low(address);
-          int at = slot(h, l);
-          while (values[at] != null) {
-            at = (at + 1) & (size - 1);
-          }
-          high[at] = h;
-          low[at] = l;
-          values[at] = value;
-        });
+    entries.forEach((address, value) -> {
+      long h = high(address);
+      long l = low(address);
+      int at = slot(h, l);
+      while (values[at] != null) {
+        at = (at + 1) & (size - 1);
+      }
+      high[at] = h;
+      low[at] = l;
+      values[at] = value;
+    });
   }
 
   static long high(InetAddress address) {

@@ -71,11 +71,10 @@ public record Steering(int queues) {
     if (!exceptions.isEmpty()) {
       all.add(new Instruction(LOAD_WORD_AT_K, 0));
     }
-    exceptions.forEach(
-        (spi, queue) -> {
-          all.add(new Instruction(JUMP_IF_K, spi));
-          all.add(new Instruction(RETURN_K, queue));
-        });
+    exceptions.forEach((spi, queue) -> {
+      all.add(new Instruction(JUMP_IF_K, spi));
+      all.add(new Instruction(RETURN_K, queue));
+    });
     all.add(new Instruction(LOAD_WORD_AT_K, source));
     for (int at = 4; at < (ipv6 ? 16 : 4); at += 4) {
       all.add(new Instruction(A_TO_X, 0));

@@ -76,17 +76,16 @@ final class TapDevice implements AutoCloseable {
    * @throws MissingCapabilityException without /dev/net/tun or CAP_NET_ADMIN
    */
   static TapDevice open(NetworkNamespace in, int queue, InetAddress local) {
-    return in.call(
-        () -> {
-          TapDevice made = new TapDevice(create(name(queue), false));
-          try {
-            made.configure(queue, local);
-            return made;
-          } catch (RuntimeException | Error e) {
-            made.close();
-            throw e;
-          }
-        });
+    return in.call(() -> {
+      TapDevice made = new TapDevice(create(name(queue), false));
+      try {
+        made.configure(queue, local);
+        return made;
+      } catch (RuntimeException | Error e) {
+        made.close();
+        throw e;
+      }
+    });
   }
 
   /** Returns the descriptor of a new TAP in the calling thread's namespace. */

@@ -50,14 +50,13 @@ record TunnelTable(AddressTable<Path> outbound, SpiTable inbound) {
     SpiTable(Map<Integer, Entrance> bySpi) {
       int size = Integer.highestOneBit(Math.max(bySpi.size(), 1) * 4);
       entries = new Entrance[size];
-      bySpi.forEach(
-          (spi, entrance) -> {
-            int at = spi & (size - 1);
-            while (entries[at] != null) {
-              at = (at + 1) & (size - 1);
-            }
-            entries[at] = entrance;
-          });
+      bySpi.forEach((spi, entrance) -> {
+        int at = spi & (size - 1);
+        while (entries[at] != null) {
+          at = (at + 1) & (size - 1);
+        }
+        entries[at] = entrance;
+      });
     }
 
     @Nullable Entrance get(int spi) {

@@ -62,13 +62,12 @@ public final class LinuxXfrm implements Xfrm {
             XfrmCodec.dumpPolicies(),
             m -> XfrmCodec.decodeConflicting(m, udpPort))
         .stream()
-        .map(
-            words ->
-                "frames may bypass their tunnel: "
-                    + words
-                    + ", is not managed by Weft and may take precedence; give it a priority above "
-                    + BLOCK_PRIORITY
-                    + " (ip xfrm policy), or use the user driver")
+        .map(words ->
+            "frames may bypass their tunnel: "
+                + words
+                + ", is not managed by Weft and may take precedence; give it a priority above "
+                + BLOCK_PRIORITY
+                + " (ip xfrm policy), or use the user driver")
         .toList();
   }
 

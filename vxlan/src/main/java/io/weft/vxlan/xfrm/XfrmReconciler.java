@@ -200,9 +200,8 @@ public final class XfrmReconciler {
   /** The peers that had an outbound SA, planned or inherited, after the last reconcile. */
   public Set<InetAddress> keyedPeers() {
     return wantedBefore.stream()
-        .filter(
-            policy ->
-                policy.direction() == Direction.OUT && policy.rule() instanceof Policy.Protect)
+        .filter(policy ->
+            policy.direction() == Direction.OUT && policy.rule() instanceof Policy.Protect)
         .map(policy -> policy.destination().address())
         .collect(Collectors.toSet());
   }

@@ -164,11 +164,10 @@ class KernelDriverCases {
           .forEach(f -> ByteBuffer.wrap(f).putShort(14 + 20 + 6, (short) 0));
       long before = drops(hosts.two, REPLAYED);
       try (RawLink inside = RawLink.open(hosts.two.endpoint, "eth7")) {
-        UserDriverTest.await(
-            () -> {
-              captured.forEach(attacker::send); // on an emulated machine some are lost on the way
-              return drops(hosts.two, REPLAYED) - before >= captured.size();
-            });
+        UserDriverTest.await(() -> {
+          captured.forEach(attacker::send); // on an emulated machine some are lost on the way
+          return drops(hosts.two, REPLAYED) - before >= captured.size();
+        });
         assertThat(inside.drain()).noneMatch(f -> UserDriverTest.contains(f, "INNER-CONTENT"));
       }
       assertThat(hosts.two.stats().replayDrops()).isGreaterThanOrEqualTo(captured.size());
@@ -178,10 +177,9 @@ class KernelDriverCases {
 
   /** What the kernel itself counted on that host (Documentation/networking/xfrm_proc.rst). */
   private static long drops(TwoHosts.Host host, String cause) {
-    return host.namespace.call(
-        () ->
-            XfrmDrops.parse(Files.readString(Path.of("/proc/thread-self/net/xfrm_stat")))
-                .getOrDefault(cause, -1L));
+    return host.namespace.call(() ->
+        XfrmDrops.parse(Files.readString(Path.of("/proc/thread-self/net/xfrm_stat")))
+            .getOrDefault(cause, -1L));
   }
 
   @Test

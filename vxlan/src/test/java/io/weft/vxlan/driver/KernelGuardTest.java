@@ -111,14 +111,13 @@ class KernelGuardTest {
       HeldTable gateway = new HeldTable(socket, Table.inet("weft-access")).heldBy(holder);
       try {
         for (boolean routed : List.of(false, true, false)) {
-          host.namespace.run(
-              () -> {
-                gateway.apply(true, rules -> rules.chain("input", TableChange.INPUT, 0));
-                if (!routed) {
-                  gateway.remove();
-                }
-                holder.resume();
-              });
+          host.namespace.run(() -> {
+            gateway.apply(true, rules -> rules.chain("input", TableChange.INPUT, 0));
+            if (!routed) {
+              gateway.remove();
+            }
+            holder.resume();
+          });
           String tables = sh(host.namespace, "nft list tables");
           assertThat(tables.contains("weft-access-owned")).as(tables).isEqualTo(routed);
           assertThat(tables).contains("weft-guard-owned");

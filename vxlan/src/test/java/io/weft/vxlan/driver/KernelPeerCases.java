@@ -99,10 +99,10 @@ class KernelPeerCases {
   private static String byHand(String from, String to, SecurityAssociation keys, String way) {
     String key = HexFormat.of().formatHex(keys.key32()) + HexFormat.of().formatHex(keys.salt4());
     return """
-        xfrm state add src %1$s dst %2$s proto esp spi 0x%3$x mode transport \
-        aead rfc4106(gcm(aes)) 0x%4$s 128 flag esn replay-window 1024 encap espinudp 7942 7942 %1$s
-        xfrm policy add src %1$s dst %2$s proto udp dport 7943 dir %5$s tmpl proto esp mode transport
-        """
+    xfrm state add src %1$s dst %2$s proto esp spi 0x%3$x mode transport \
+    aead rfc4106(gcm(aes)) 0x%4$s 128 flag esn replay-window 1024 encap espinudp 7942 7942 %1$s
+    xfrm policy add src %1$s dst %2$s proto udp dport 7943 dir %5$s tmpl proto esp mode transport
+    """
         .formatted(from, to, keys.spi(), key, way);
   }
 

@@ -165,12 +165,11 @@ class KernelRoamingCases {
     hosts
         .two
         .plane()
-        .listen(
-            message -> {
-              if (message instanceof SidebandMessage.Sources reported) {
-                sources = reported.byPeer();
-              }
-            });
+        .listen(message -> {
+          if (message instanceof SidebandMessage.Sources reported) {
+            sources = reported.byPeer();
+          }
+        });
     apply(hosts.two, roamed(state));
   }
 

@@ -65,16 +65,15 @@ final class RelayHosts implements AutoCloseable {
   void open(Host host, DriverChoice driver) {
     inboxes.put(host, new LinkedBlockingQueue<>());
     host.open(driver)
-        .listen(
-            message -> {
-              if (message instanceof SidebandMessage.Frames(String node, byte[] batch)) {
-                all.get(Integer.parseInt(node) - 1)
-                    .plane()
-                    .inject(new SidebandMessage.Frames(link(host).node(), batch));
-              } else {
-                inbox(host).add(message);
-              }
-            });
+        .listen(message -> {
+          if (message instanceof SidebandMessage.Frames(String node, byte[] batch)) {
+            all.get(Integer.parseInt(node) - 1)
+                .plane()
+                .inject(new SidebandMessage.Frames(link(host).node(), batch));
+          } else {
+            inbox(host).add(message);
+          }
+        });
   }
 
   BlockingQueue<SidebandMessage> inbox(Host host) {

@@ -215,9 +215,8 @@ abstract class ScopeContract {
   private static List<String> received(List<RawLink> ports, Set<String> names) {
     return ports.stream()
         .flatMap(port -> port.drain().stream())
-        .flatMap(
-            frame ->
-                names.stream().filter(name -> UserDriverTest.contains(frame, "<" + name + ">")))
+        .flatMap(frame ->
+            names.stream().filter(name -> UserDriverTest.contains(frame, "<" + name + ">")))
         .toList();
   }
 

@@ -150,11 +150,10 @@ class TapPortTest {
         sender.send(frame);
       }
       List<byte[]> received = new ArrayList<>();
-      UserDriverTest.await(
-          () -> {
-            received.addAll(receiver.drain());
-            return received.stream().anyMatch(f -> UserDriverTest.contains(f, "INNER"));
-          });
+      UserDriverTest.await(() -> {
+        received.addAll(receiver.drain());
+        return received.stream().anyMatch(f -> UserDriverTest.contains(f, "INNER"));
+      });
       assertThat(port.drain()).noneMatch(f -> UserDriverTest.contains(f, "INNER"));
     }
   }

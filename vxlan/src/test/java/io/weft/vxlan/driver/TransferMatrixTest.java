@@ -85,11 +85,10 @@ class TransferMatrixTest {
           RawLink to = RawLink.open(hosts.two.endpoint, "eth7")) {
         from.send(sent);
         List<byte[]> came = new ArrayList<>();
-        UserDriverTest.await(
-            () -> {
-              came.addAll(to.drain());
-              return came.stream().anyMatch(frame -> Arrays.equals(frame, heard));
-            });
+        UserDriverTest.await(() -> {
+          came.addAll(to.drain());
+          return came.stream().anyMatch(frame -> Arrays.equals(frame, heard));
+        });
       }
     }
   }

@@ -67,13 +67,12 @@ abstract class TableReconcilerContract {
 
   @Test
   void adoptionRemovesWhatIsNoLongerWanted() {
-    tamper(
-        table -> {
-          table.addChain("old", new Ruleset.Hook(TableChange.FORWARD, 0, "filter"));
-          table.declare(NamedSet.of("old", Field.IIF));
-          table.counter("old");
-          table.addElements("peers", List.of(peer(9)));
-        });
+    tamper(table -> {
+      table.addChain("old", new Ruleset.Hook(TableChange.FORWARD, 0, "filter"));
+      table.declare(NamedSet.of("old", Field.IIF));
+      table.counter("old");
+      table.addElements("peers", List.of(peer(9)));
+    });
     restart();
     assertThat(apply()).isFalse();
     assertInstalled();

@@ -72,10 +72,8 @@ class SaStoreTest {
   void aKeyForBothDirectionsIsRefused() { // INV-SEC-2
     assertThatThrownBy(() -> store.build(List.of(tunnel(PEER, sa(300, 1), sa(400, 1)))))
         .hasMessageContaining("must not serve both directions");
-    assertThatThrownBy(
-            () ->
-                store.build(
-                    List.of(tunnel(PEER, null, sa(300, 1)), tunnel(OTHER, null, sa(300, 2)))))
+    assertThatThrownBy(() ->
+            store.build(List.of(tunnel(PEER, null, sa(300, 1)), tunnel(OTHER, null, sa(300, 2)))))
         .hasMessageContaining("the same SPI");
   }
 
@@ -104,10 +102,9 @@ class SaStoreTest {
       }
     }
     AddressTable<Integer> table = new AddressTable<>(entries);
-    entries.forEach(
-        (address, value) ->
-            assertThat(table.get(AddressTable.high(address), AddressTable.low(address)))
-                .isEqualTo(value));
+    entries.forEach((address, value) ->
+        assertThat(table.get(AddressTable.high(address), AddressTable.low(address)))
+            .isEqualTo(value));
     assertThat(table.get(AddressTable.high(PEER), AddressTable.low(PEER))).isNull();
 
     TunnelTable none = TunnelTable.empty();

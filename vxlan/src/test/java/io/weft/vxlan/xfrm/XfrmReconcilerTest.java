@@ -82,9 +82,8 @@ class XfrmReconcilerTest {
     assertThat(xfrm.associations()).extracting(SaState::spi).containsExactly(1000);
     assertThat(xfrm.policies())
         .as("nothing may be sent any more")
-        .noneMatch(
-            policy ->
-                policy.direction() == Direction.OUT && policy.rule() instanceof Policy.Protect);
+        .noneMatch(policy ->
+            policy.direction() == Direction.OUT && policy.rule() instanceof Policy.Protect);
   }
 
   @Test

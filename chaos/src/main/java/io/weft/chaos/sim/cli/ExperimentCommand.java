@@ -121,11 +121,10 @@ final class ExperimentCommand implements Callable<Integer> {
         Scenario concrete = scenarios.apply(seed);
         String replay = source.replay(seed) + Assignments.format(SetOption.NAME, config);
         longestMillis.accumulateAndGet(concrete.endMillis(), Math::max);
-        runs.add(
-            () -> {
-              Availability writes = Availability.forDuration(longestMillis.get());
-              return Trial.of(Runs.run(concrete, seed, writes.observer(concrete)), writes, replay);
-            });
+        runs.add(() -> {
+          Availability writes = Availability.forDuration(longestMillis.get());
+          return Trial.of(Runs.run(concrete, seed, writes.observer(concrete)), writes, replay);
+        });
       }
     }
     Runs.quietly();

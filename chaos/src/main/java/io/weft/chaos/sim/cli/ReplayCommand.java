@@ -97,16 +97,15 @@ final class ReplayCommand implements Callable<Integer> {
         .filter(each -> wanted.equals(each.name()) || wanted.equals("" + each.number()))
         .map(ScenarioHost::number)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.USAGE,
-                    "unknown --host '%s'; the scenario has hosts %s"
-                        .formatted(
-                            wanted,
-                            hosts.stream()
-                                .map(each -> "" + each.number())
-                                .collect(Collectors.joining(", ")))));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.USAGE,
+                "unknown --host '%s'; the scenario has hosts %s"
+                    .formatted(
+                        wanted,
+                        hosts.stream()
+                            .map(each -> "" + each.number())
+                            .collect(Collectors.joining(", ")))));
   }
 
   /** Prints events as they occur. */

@@ -237,21 +237,19 @@ final class SweepCommand implements Callable<Integer> {
             view.eventsPerSecond(),
             view.virtualSecondsPerSecond()));
     view.sometimes()
-        .forEach(
-            (mark, count) ->
-                text.append("  met ").append(mark).append(": ").append(count).append('\n'));
+        .forEach((mark, count) ->
+            text.append("  met ").append(mark).append(": ").append(count).append('\n'));
     view.exemptions().forEach((key, count) -> text.append("  exempt " + key + ": " + count + "\n"));
     view.checks()
-        .forEach(
-            (invariant, checks) ->
-                text.append(
-                    String.format(
-                        Locale.ROOT,
-                        "  checked %s: %d, of which %d exempt (%.2f%%)%n",
-                        invariant,
-                        checks.all(),
-                        checks.exempt(),
-                        100 * checks.exemptShare())));
+        .forEach((invariant, checks) ->
+            text.append(
+                String.format(
+                    Locale.ROOT,
+                    "  checked %s: %d, of which %d exempt (%.2f%%)%n",
+                    invariant,
+                    checks.all(),
+                    checks.exempt(),
+                    100 * checks.exemptShare())));
     if (!view.neverMet().isEmpty()) {
       text.append("NEVER MET: ").append(String.join(", ", view.neverMet())).append('\n');
     }

@@ -68,10 +68,8 @@ final class WhatIfRuns {
       Map<List<String>, Future<Prediction>> runs = new HashMap<>();
       List<Future<Prediction>> results =
           losses.stream()
-              .map(
-                  loss ->
-                      runs.computeIfAbsent(
-                          loss.hosts(), _ -> pool.submit(() -> inTime(whatIf, loss))))
+              .map(loss ->
+                  runs.computeIfAbsent(loss.hosts(), _ -> pool.submit(() -> inTime(whatIf, loss))))
               .toList();
       for (Loss loss : losses) {
         progress.at(predictions.size(), losses.size(), limitNanos, Table.printable(loss.title()));

@@ -28,19 +28,16 @@ record SnapshotLatency(NetworkSpec network, List<LinkSpec> links) {
     boolean small = hosts.views().size() <= MAX_UNSAMPLED;
     Map<List<String>, Map<Pair, Double>> measured = new LinkedHashMap<>();
     pairsByRegions(hosts)
-        .forEach(
-            (regions, pairs) -> {
-              Map<Pair, Double> known = new LinkedHashMap<>();
-              for (int i = 0;
-                  i < pairs.size();
-                  i += small ? 1 : Math.ceilDiv(pairs.size(), SAMPLES)) {
-                Pair pair = pairs.get(i);
-                live.rttMillis()
-                    .apply(pair.a.id(), pair.b.id())
-                    .ifPresent(millis -> known.put(pair, millis));
-              }
-              measured.put(regions, known);
-            });
+        .forEach((regions, pairs) -> {
+          Map<Pair, Double> known = new LinkedHashMap<>();
+          for (int i = 0; i < pairs.size(); i += small ? 1 : Math.ceilDiv(pairs.size(), SAMPLES)) {
+            Pair pair = pairs.get(i);
+            live.rttMillis()
+                .apply(pair.a.id(), pair.b.id())
+                .ifPresent(millis -> known.put(pair, millis));
+          }
+          measured.put(regions, known);
+        });
     // Links cannot name the hosts without a region, so the default covers them.
     double base =
         median(
@@ -50,24 +47,21 @@ record SnapshotLatency(NetworkSpec network, List<LinkSpec> links) {
             DEFAULT_MILLIS);
     List<LinkSpec> links = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
-    measured.forEach(
-        (regions, known) -> {
-          boolean named = !regions.getFirst().isEmpty();
-          double typical = named ? median(known.values().stream(), base) : base;
-          if (known.isEmpty()) {
-            unknown.add(named ? String.join(" to ", regions) : "hosts without a region");
-          } else if (typical != base) {
-            links.add(new LinkSpec(regions.getFirst(), regions.getLast(), false, path(typical)));
-          }
-          known.forEach(
-              (pair, millis) -> {
-                if (small && Math.abs(millis - typical) > Math.max(NOISE_MILLIS, typical / 4)) {
-                  links.add(
-                      new LinkSpec(
-                          hosts.of(pair.a).name(), hosts.of(pair.b).name(), false, path(millis)));
-                }
-              });
-        });
+    measured.forEach((regions, known) -> {
+      boolean named = !regions.getFirst().isEmpty();
+      double typical = named ? median(known.values().stream(), base) : base;
+      if (known.isEmpty()) {
+        unknown.add(named ? String.join(" to ", regions) : "hosts without a region");
+      } else if (typical != base) {
+        links.add(new LinkSpec(regions.getFirst(), regions.getLast(), false, path(typical)));
+      }
+      known.forEach((pair, millis) -> {
+        if (small && Math.abs(millis - typical) > Math.max(NOISE_MILLIS, typical / 4)) {
+          links.add(
+              new LinkSpec(hosts.of(pair.a).name(), hosts.of(pair.b).name(), false, path(millis)));
+        }
+      });
+    });
     if (!unknown.isEmpty()) {
       warnings.add(
           "no round-trip time is known for "

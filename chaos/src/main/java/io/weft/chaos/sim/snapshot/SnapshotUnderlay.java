@@ -49,29 +49,28 @@ final class SnapshotUnderlay {
     }
     List<NatProfile> nats = new ArrayList<>();
     List<String> guessed = new ArrayList<>();
-    lans.forEach(
-        (address, lan) -> {
-          boolean own = address.equals(ownNat);
-          List<TopologyHostView> mapped =
-              lan.stream().filter(host -> !own && mappedPort(host) > 0).toList();
-          // Hosts on one LAN compete for the port, so one that keeps it is proof.
-          boolean preserved = mapped.stream().anyMatch(host -> mappedPort(host) == host.espPort());
-          boolean noUdp =
-              own
-                  ? ownUdpBlocked()
-                  : mapped.isEmpty()
-                      && lan.stream().anyMatch(host -> host.udpBlocked() || usesTls(host));
-          if (mapped.isEmpty() && !noUdp) {
-            lan.forEach(host -> guessed.add(hosts.of(host).name()));
-          }
-          nats.add(
-              new NatProfile(
-                  hosts.numbers(lan.stream().map(TopologyHostView::id)),
-                  !preserved,
-                  false,
-                  !noUdp,
-                  NAT_TIMEOUT_MILLIS));
-        });
+    lans.forEach((address, lan) -> {
+      boolean own = address.equals(ownNat);
+      List<TopologyHostView> mapped =
+          lan.stream().filter(host -> !own && mappedPort(host) > 0).toList();
+      // Hosts on one LAN compete for the port, so one that keeps it is proof.
+      boolean preserved = mapped.stream().anyMatch(host -> mappedPort(host) == host.espPort());
+      boolean noUdp =
+          own
+              ? ownUdpBlocked()
+              : mapped.isEmpty()
+                  && lan.stream().anyMatch(host -> host.udpBlocked() || usesTls(host));
+      if (mapped.isEmpty() && !noUdp) {
+        lan.forEach(host -> guessed.add(hosts.of(host).name()));
+      }
+      nats.add(
+          new NatProfile(
+              hosts.numbers(lan.stream().map(TopologyHostView::id)),
+              !preserved,
+              false,
+              !noUdp,
+              NAT_TIMEOUT_MILLIS));
+    });
     if (!guessed.isEmpty()) {
       warnings.add(
           "assuming random ports for the NATs of "

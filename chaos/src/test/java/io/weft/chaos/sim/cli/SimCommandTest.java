@@ -195,11 +195,11 @@ class SimCommandTest {
     String file =
         file(
             """
-        hosts: 3
-        duration: 30s
-        workload: [{at: 6s, every: 500ms, until: 28s, write: {}}]
-        faults: [{at: 10s, for: 12s, partition: [[leader], rest]}]
-        """);
+            hosts: 3
+            duration: 30s
+            workload: [{at: 6s, every: 500ms, until: 28s, write: {}}]
+            faults: [{at: 10s, for: 12s, partition: [[leader], rest]}]
+            """);
     Path csv = folder.resolve("runs.csv");
     Answer table = weft("sim", "experiment", file, "--vary=hosts=3,4", "--seeds=1", "--csv=" + csv);
     assertThat(table.code()).as(table.out()).isZero();
@@ -230,14 +230,14 @@ class SimCommandTest {
     String file =
         file(
             """
-        hosts: 3
-        duration: 30s
-        workload:
-          - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
-          - {at: 4s, createService: {name: web, network: blue}}
-          - {at: 6s, every: 500ms, until: 20s, write: {}}
-        faults: [{at: 10s, for: 18s, partition: [[leader], rest]}]
-        """);
+            hosts: 3
+            duration: 30s
+            workload:
+              - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
+              - {at: 4s, createService: {name: web, network: blue}}
+              - {at: 6s, every: 500ms, until: 20s, write: {}}
+            faults: [{at: 10s, for: 18s, partition: [[leader], rest]}]
+            """);
     Path path = folder.resolve("history.jsonl");
     JsonNode run = weftJson("sim", "run", file, "--history=" + path);
     List<Operation> history = HistoryCodec.read(path);
@@ -330,7 +330,8 @@ class SimCommandTest {
 
   @Test
   void the_library_is_listed_and_a_drawn_scenario_can_be_shown() throws IOException {
-    assertThat(weft("sim", "list", "-o", "json").json().path("scenarios").findValuesAsString("name"))
+    assertThat(
+            weft("sim", "list", "-o", "json").json().path("scenarios").findValuesAsString("name"))
         .contains("minority-keeps-working", "random");
     String shown = weft("sim", "show", "random", "--seed", "5").out();
     assertThat(shown).contains("seed: 5").contains("faults:").doesNotContain("random:");
@@ -366,11 +367,11 @@ class SimCommandTest {
     String file =
         file(
             """
-        hosts: 2
-        duration: 30s
-        workload: [{at: 8s, every: 500ms, until: 28s, write: {}}]
-        faults: [{at: 8s, for: 1s, isolate: {hosts: [2]}}]
-        """);
+            hosts: 2
+            duration: 30s
+            workload: [{at: 8s, every: 500ms, until: 28s, write: {}}]
+            faults: [{at: 8s, for: 1s, isolate: {hosts: [2]}}]
+            """);
     Path csv = folder.resolve("runs.csv");
     JsonNode variants =
         weftJson(
@@ -455,7 +456,8 @@ class SimCommandTest {
       "sim", "endpoints", "--hosts", "5", "--seconds", "20", "--seeds", "1..2", "--loss", "0,5"
     };
     JsonNode changes = weftJson(endpoints);
-    assertThat(changes.path("rows").findValuesAsString("lossPercent")).containsExactly("0.0", "5.0");
+    assertThat(changes.path("rows").findValuesAsString("lossPercent"))
+        .containsExactly("0.0", "5.0");
     for (JsonNode row : changes.path("rows")) {
       assertThat(row.path("changes").asInt()).isPositive();
       assertThat(row.path("missing").asInt(-1)).isZero();

@@ -79,10 +79,10 @@ final class WhatIfCommandTest {
                 whatIf(
                     0,
                     """
-        hosts: [a, b, c, d]
-        workload: [{at: 2s, voters: {hosts: [a, c, d]}}]
-        faults: [{at: 30s, crash: {hosts: [d]}}]
-        """,
+                    hosts: [a, b, c, d]
+                    workload: [{at: 2s, voters: {hosts: [a, c, d]}}]
+                    faults: [{at: 30s, crash: {hosts: [d]}}]
+                    """,
                     "--only=b,c",
                     "-ojson"));
     assertThat(json.at("/baseline/notes").toString()).contains("Already down: d.");

@@ -183,10 +183,9 @@ final class ClusterSnapshotTest {
   void onlyUsableBackendsArePlaced() {
     List<BackendView> backends =
         Stream.of("drained", "healthy", "unhealthy")
-            .map(
-                state ->
-                    new BackendView(
-                        "e", "e", "fd00::1", host(state, null, null), state, 1, true, null, null))
+            .map(state ->
+                new BackendView(
+                    "e", "e", "fd00::1", host(state, null, null), state, 1, true, null, null))
             .toList();
     services.add(
         new ServiceView("web", "shop_default", "fd00::2", null, null, null, backends, null));

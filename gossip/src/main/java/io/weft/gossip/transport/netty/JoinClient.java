@@ -94,19 +94,18 @@ public final class JoinClient {
               }
             })
         .connect(member.socketAddress())
-        .addListener(
-            (ChannelFuture f) -> {
-              if (!f.isSuccess()) {
-                // Netty's message would repeat the address.
-                String why =
-                    f.cause() instanceof ConnectTimeoutException
-                        ? "connection timed out"
-                        : LinkHandler.rootMessage(f.cause()).toLowerCase(Locale.ROOT);
-                response.completeExceptionally(
-                    new NotReachedException(
-                        "cannot connect to " + member + " (" + why + ")", f.cause()));
-              }
-            });
+        .addListener((ChannelFuture f) -> {
+          if (!f.isSuccess()) {
+            // Netty's message would repeat the address.
+            String why =
+                f.cause() instanceof ConnectTimeoutException
+                    ? "connection timed out"
+                    : LinkHandler.rootMessage(f.cause()).toLowerCase(Locale.ROOT);
+            response.completeExceptionally(
+                new NotReachedException(
+                    "cannot connect to " + member + " (" + why + ")", f.cause()));
+          }
+        });
   }
 
   @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -102,13 +102,12 @@ final class LinkHandler extends ByteToMessageDecoder {
     ChannelHandlerContext ctx = context;
     if (ctx != null) {
       ctx.executor()
-          .execute(
-              () -> {
-                if (timeouts > 0 && ctx.channel().isActive()) {
-                  ctx.channel().config().setOption(ChannelOption.SO_LINGER, 0);
-                  close(TIMED_OUT);
-                }
-              });
+          .execute(() -> {
+            if (timeouts > 0 && ctx.channel().isActive()) {
+              ctx.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+              close(TIMED_OUT);
+            }
+          });
     }
   }
 

@@ -287,13 +287,12 @@ public final class NettyTransport implements Transport {
                 pipeline(channel, clientTls.newHandler(channel.alloc()), handler);
               }
             })
-        .addListener(
-            (ChannelFuture f) -> {
-              TransportListener current = listener;
-              if (!f.isSuccess() && current != null) {
-                current.dialFailed(linkId, "cannot connect to " + to + ": " + dialError(f.cause()));
-              }
-            });
+        .addListener((ChannelFuture f) -> {
+          TransportListener current = listener;
+          if (!f.isSuccess() && current != null) {
+            current.dialFailed(linkId, "cannot connect to " + to + ": " + dialError(f.cause()));
+          }
+        });
   }
 
   /**
@@ -305,13 +304,12 @@ public final class NettyTransport implements Transport {
     // One loop handles both, so a busy loop sees the connection before it sees the timeout.
     EventLoop loop = loops.next();
     ChannelFuture connected = connect(loop, to, new ChannelInboundHandlerAdapter());
-    connected.addListener(
-        (ChannelFuture f) -> {
-          if (f.isSuccess()) {
-            f.channel().close();
-            open.run();
-          }
-        });
+    connected.addListener((ChannelFuture f) -> {
+      if (f.isSuccess()) {
+        f.channel().close();
+        open.run();
+      }
+    });
     Runnable report =
         () -> {
           if (!connected.isSuccess()) {
@@ -319,10 +317,9 @@ public final class NettyTransport implements Transport {
           }
         };
     // The wait starts on the loop, after the connection attempt.
-    loop.execute(
-        () -> {
-          var unused = loop.schedule(report, PORT_SILENCE_MILLIS, TimeUnit.MILLISECONDS);
-        });
+    loop.execute(() -> {
+      var unused = loop.schedule(report, PORT_SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+    });
   }
 
   private ChannelFuture connect(EventLoop loop, PeerAddress to, ChannelHandler handler) {
@@ -357,14 +354,13 @@ public final class NettyTransport implements Transport {
       return;
     }
     ctx.executor()
-        .execute(
-            () -> {
-              if (pendingBytes(ctx) + payload.length > MAX_PENDING_BYTES) {
-                link.end("the peer is reading too slowly");
-              } else {
-                ctx.writeAndFlush(LinkFrames.frame(ctx.alloc(), channel, payload));
-              }
-            });
+        .execute(() -> {
+          if (pendingBytes(ctx) + payload.length > MAX_PENDING_BYTES) {
+            link.end("the peer is reading too slowly");
+          } else {
+            ctx.writeAndFlush(LinkFrames.frame(ctx.alloc(), channel, payload));
+          }
+        });
   }
 
   /** Like {@link #send}, but drops the message if the link is congested or it is too large. */

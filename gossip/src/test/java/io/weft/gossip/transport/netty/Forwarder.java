@@ -15,17 +15,16 @@ final class Forwarder implements AutoCloseable {
 
   Forwarder(PeerAddress target) throws IOException {
     server = new ServerSocket(0, 8, target.ip());
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            sockets.add(server.accept());
-            sockets.add(new Socket(target.ip(), target.port()));
-          } catch (IOException e) {
-            return; // the test reports the missing link
-          }
-          Thread.startVirtualThread(() -> copy(sockets.getFirst(), sockets.getLast()));
-          copy(sockets.getLast(), sockets.getFirst());
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        sockets.add(server.accept());
+        sockets.add(new Socket(target.ip(), target.port()));
+      } catch (IOException e) {
+        return; // the test reports the missing link
+      }
+      Thread.startVirtualThread(() -> copy(sockets.getFirst(), sockets.getLast()));
+      copy(sockets.getLast(), sockets.getFirst());
+    });
   }
 
   private void copy(Socket from, Socket to) {

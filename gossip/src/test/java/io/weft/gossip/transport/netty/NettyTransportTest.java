@@ -152,11 +152,10 @@ class NettyTransportTest extends TransportContract {
   void joinMayOutlastTheIdleTimeout() throws IOException {
     Transport b = member(2);
     b.start(
-        onMessage(
-            (link, text) ->
-                CompletableFuture.delayedExecutor(
-                        NettyTransport.DEAD_LINK_SECONDS + 2, TimeUnit.SECONDS)
-                    .execute(() -> b.send(link, Channel.JOIN, new byte[] {42}))));
+        onMessage((link, text) ->
+            CompletableFuture.delayedExecutor(
+                    NettyTransport.DEAD_LINK_SECONDS + 2, TimeUnit.SECONDS)
+                .execute(() -> b.send(link, Channel.JOIN, new byte[] {42}))));
     assertThat(
             JoinClient.ask(
                 b.localAddress(), TlsContexts.joiner(ca.fingerprint(), null), new byte[1], 60_000))
@@ -167,13 +166,9 @@ class NettyTransportTest extends TransportContract {
   void aJoinerWhoseLinkIsCutKnowsThatAnotherMayLast() {
     Transport b = member(2);
     b.start(onMessage((link, text) -> b.close(link)));
-    assertThatThrownBy(
-            () ->
-                JoinClient.ask(
-                    b.localAddress(),
-                    TlsContexts.joiner(ca.fingerprint(), null),
-                    new byte[1],
-                    60_000))
+    assertThatThrownBy(() ->
+            JoinClient.ask(
+                b.localAddress(), TlsContexts.joiner(ca.fingerprint(), null), new byte[1], 60_000))
         .isInstanceOf(CutOffException.class)
         .hasMessageContaining("the peer closed the link");
   }
@@ -195,13 +190,9 @@ class NettyTransportTest extends TransportContract {
     Transport b = open(worker(), PeerCheck.NONE);
     b.start(answering(b));
 
-    assertThatThrownBy(
-            () ->
-                JoinClient.ask(
-                    b.localAddress(),
-                    TlsContexts.joiner(ca.fingerprint(), null),
-                    new byte[1],
-                    60_000))
+    assertThatThrownBy(() ->
+            JoinClient.ask(
+                b.localAddress(), TlsContexts.joiner(ca.fingerprint(), null), new byte[1], 60_000))
         .hasMessageContaining("edge is a worker and must not see the token; join through an admin");
   }
 
@@ -247,13 +238,12 @@ class NettyTransportTest extends TransportContract {
   void aJoinerThatPinsAnotherCaSendsNothing() {
     Transport b = member(2);
     b.start(two);
-    assertThatThrownBy(
-            () ->
-                JoinClient.ask(
-                    b.localAddress(),
-                    TlsContexts.joiner(otherCa.fingerprint(), null),
-                    new byte[1],
-                    30_000))
+    assertThatThrownBy(() ->
+            JoinClient.ask(
+                b.localAddress(),
+                TlsContexts.joiner(otherCa.fingerprint(), null),
+                new byte[1],
+                30_000))
         .isInstanceOf(IOException.class)
         .isNotInstanceOf(CutOffException.class)
         .hasMessageContaining("cannot join through");
@@ -264,13 +254,12 @@ class NettyTransportTest extends TransportContract {
   void aJoinerThatNamesAnotherClusterSendsNothing() {
     Transport b = member(2);
     b.start(two);
-    assertThatThrownBy(
-            () ->
-                JoinClient.ask(
-                    b.localAddress(),
-                    TlsContexts.joiner(ca.fingerprint(), "other"),
-                    new byte[1],
-                    30_000))
+    assertThatThrownBy(() ->
+            JoinClient.ask(
+                b.localAddress(),
+                TlsContexts.joiner(ca.fingerprint(), "other"),
+                new byte[1],
+                30_000))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cluster 'test', not 'other'");
     assertThat(two.heard()).isEmpty();
@@ -280,13 +269,9 @@ class NettyTransportTest extends TransportContract {
   void unansweredJoinReportsAnError() throws IOException {
     Transport b = member(2);
     b.close();
-    assertThatThrownBy(
-            () ->
-                JoinClient.ask(
-                    b.localAddress(),
-                    TlsContexts.joiner(ca.fingerprint(), null),
-                    new byte[1],
-                    30_000))
+    assertThatThrownBy(() ->
+            JoinClient.ask(
+                b.localAddress(), TlsContexts.joiner(ca.fingerprint(), null), new byte[1], 30_000))
         .isInstanceOf(NotReachedException.class)
         .hasMessageContaining(b.localAddress().toString());
   }

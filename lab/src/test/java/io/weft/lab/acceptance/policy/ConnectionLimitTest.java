@@ -318,14 +318,12 @@ class ConnectionLimitTest {
             spec,
             List.of());
     List<Backend> backends = new ArrayList<>();
-    pods.forEach(
-        (name, pod) -> {
-          BackendState state = states.getOrDefault(name, BackendState.HEALTHY);
-          // With least connections, the others must catch up with a.
-          int open = name.equals("a") && options.containsValue("least-connections") ? 3 : 0;
-          backends.add(
-              new Backend(new NodeId("a".repeat(64)), pod.record(), state, 1, false, open));
-        });
+    pods.forEach((name, pod) -> {
+      BackendState state = states.getOrDefault(name, BackendState.HEALTHY);
+      // With least connections, the others must catch up with a.
+      int open = name.equals("a") && options.containsValue("least-connections") ? 3 : 0;
+      backends.add(new Backend(new NodeId("a".repeat(64)), pod.record(), state, 1, false, open));
+    });
     List<Frontend> frontends =
         Rotation.frontends(service, backends, true, _ -> true, NetworkPolicies.NONE);
     Map<InetAddress, MacAddress> macs = new HashMap<>();

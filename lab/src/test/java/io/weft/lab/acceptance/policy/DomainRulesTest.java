@@ -58,12 +58,10 @@ class DomainRulesTest {
 
   @AutoClose
   private final PolicyRig rig =
-      new PolicyRig(
-          real ->
-              conntrack
-                  ? modules.apply(real)
-                  : new KernelSupport(
-                      true, KernelSupport.Conntrack.NONE, real.ownedTables(), false));
+      new PolicyRig(real ->
+          conntrack
+              ? modules.apply(real)
+              : new KernelSupport(true, KernelSupport.Conntrack.NONE, real.ownedTables(), false));
 
   private final PolicyRig.Node host = rig.one;
   private final Pod job = rig.attach(host, Map.of("app", "ci"));
@@ -655,12 +653,11 @@ nft 'table ip t { chain c { type nat hook prerouting priority -100; tcp dport 44
   private static Socket connect(Pod from, String address, int timeoutMillis) throws IOException {
     Socket socket =
         from.namespace()
-            .call(
-                () -> {
-                  Socket created = new Socket(Proxy.NO_PROXY);
-                  created.bind(null); // opens the descriptor in this namespace
-                  return created;
-                });
+            .call(() -> {
+              Socket created = new Socket(Proxy.NO_PROXY);
+              created.bind(null); // opens the descriptor in this namespace
+              return created;
+            });
     socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), 443), timeoutMillis);
     return socket;
   }

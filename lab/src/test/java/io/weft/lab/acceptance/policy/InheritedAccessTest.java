@@ -188,12 +188,11 @@ class InheritedAccessTest {
         if (destination.isMulticastAddress()) {
           flow.to()
               .namespace()
-              .call(
-                  () -> {
-                    receiver.joinGroup(
-                        new InetSocketAddress(destination, 0), NetworkInterface.getByName("eth0"));
-                    return receiver;
-                  });
+              .call(() -> {
+                receiver.joinGroup(
+                    new InetSocketAddress(destination, 0), NetworkInterface.getByName("eth0"));
+                return receiver;
+              });
         }
         receiver.setSoTimeout(expected ? 10_000 : 20);
         sender.send(new DatagramPacket(new byte[1], 1, destination, port));

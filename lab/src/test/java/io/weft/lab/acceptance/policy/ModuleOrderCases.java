@@ -194,10 +194,8 @@ class ModuleOrderCases {
     } finally {
       sh("umount " + directory);
     }
-    assertThatThrownBy(
-            () ->
-                LinuxNftables.write(
-                    Table.inet("test"), rules -> rules.rule("local").toHost().accept()))
+    assertThatThrownBy(() ->
+            LinuxNftables.write(Table.inet("test"), rules -> rules.rule("local").toHost().accept()))
         .hasMessageContaining("modprobe nft_fib_inet");
     try (LinuxKernel kernel = LinuxKernel.open()) {
       var spec = new VxlanSpec("test", 1, InetAddress.getLoopbackAddress(), 7943, 1_400, false);

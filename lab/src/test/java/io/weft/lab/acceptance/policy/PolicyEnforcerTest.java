@@ -46,10 +46,10 @@ class PolicyEnforcerTest {
   /** Matches no traffic, but has every kind of rule, and enough of them for the verdict cache. */
   private static final String UNUSED =
       """
-    {podSelector: {matchLabels: {app: db}},
-     ingress: [{ports: &ports [{port: http}, {protocol: SCTP}, {port: 1}, {port: 2}, {port: 3}]}],
-     egress: [{to: [{podSelector: {}}, {ipBlock: {cidr: "::/0", except: ["::/1"]}}], ports: *ports}]}
-    """;
+      {podSelector: {matchLabels: {app: db}},
+       ingress: [{ports: &ports [{port: http}, {protocol: SCTP}, {port: 1}, {port: 2}, {port: 3}]}],
+       egress: [{to: [{podSelector: {}}, {ipBlock: {cidr: "::/0", except: ["::/1"]}}], ports: *ports}]}
+      """;
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -57,12 +57,11 @@ class PolicyEnforcerTest {
 
   @AutoClose
   private final PolicyRig rig =
-      new PolicyRig(
-          real ->
-              conntrack
-                  ? real
-                  : new KernelSupport(
-                      true, KernelSupport.Conntrack.NONE, real.ownedTables(), real.flowLog()));
+      new PolicyRig(real ->
+          conntrack
+              ? real
+              : new KernelSupport(
+                  true, KernelSupport.Conntrack.NONE, real.ownedTables(), real.flowLog()));
 
   private final PolicyRig.Node host = rig.one;
   private final Pod db = rig.attach(host, Map.of("app", "db"));
@@ -498,9 +497,9 @@ class PolicyEnforcerTest {
 
   private static String withOwnSelector(int number) {
     return """
-        {podSelector: {matchLabels: {app: db}, matchExpressions: [{key: no%1$d, operator: DoesNotExist}]},
-         ingress: [{from: [{podSelector: {matchLabels: {app: absent%1$d}}}]}]}
-        """
+    {podSelector: {matchLabels: {app: db}, matchExpressions: [{key: no%1$d, operator: DoesNotExist}]},
+     ingress: [{from: [{podSelector: {matchLabels: {app: absent%1$d}}}]}]}
+    """
         .formatted(number);
   }
 
@@ -556,14 +555,13 @@ class PolicyEnforcerTest {
   void nothingSlipsThroughOrIsLostWhileRulesAreReplaced() throws Exception {
     rig.enforce(DB);
     CompletableFuture<Void> changes =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 4; i++) {
-                rig.enforce("{podSelector: {matchLabels: {app: db}}}", DB);
-                host.restart();
-                rig.enforce(DB);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 4; i++) {
+            rig.enforce("{podSelector: {matchLabels: {app: db}}}", DB);
+            host.restart();
+            rig.enforce(DB);
+          }
+        });
     try {
       while (!changes.isDone()) {
         assertEnforced();

@@ -113,10 +113,9 @@ final class PolicyRig implements AutoCloseable {
       balancer =
           new ServiceManager(
               kernel, BrNetfilterModule.onDemand(), () -> socketMatch, () -> listeners);
-      return namespace.call(
-          () ->
-              new PolicyEnforcer(
-                  kernel, () -> support.apply(KernelSupport.load()), SocketTable::tcpConnections));
+      return namespace.call(() ->
+          new PolicyEnforcer(
+              kernel, () -> support.apply(KernelSupport.load()), SocketTable::tcpConnections));
     }
 
     /** A bridge notices a port's carrier up to a second late. */
@@ -291,11 +290,10 @@ final class PolicyRig implements AutoCloseable {
       neighbour
           .record()
           .ips()
-          .forEach(
-              ip ->
-                  inside.change(
-                      new KernelChange.PutNeighbour(
-                          new Neighbour("eth0", ip, neighbour.record().mac()))));
+          .forEach(ip ->
+              inside.change(
+                  new KernelChange.PutNeighbour(
+                      new Neighbour("eth0", ip, neighbour.record().mac()))));
     }
   }
 
@@ -308,11 +306,8 @@ final class PolicyRig implements AutoCloseable {
               .formatted(i, specs[i]);
       new NetworkPolicyReader(null, _ -> {})
           .read(YamlDocument.parse(manifest).root())
-          .forEach(
-              policy ->
-                  run(
-                      new PolicyCommands.ApplyPolicy(
-                          PolicyViews.policy(PolicyViews.view(policy)))));
+          .forEach(policy ->
+              run(new PolicyCommands.ApplyPolicy(PolicyViews.policy(PolicyViews.view(policy)))));
     }
     assertThat(registry.policies()).hasSameSizeAs(specs);
   }
@@ -354,14 +349,12 @@ final class PolicyRig implements AutoCloseable {
   }
 
   static String sh(NetworkNamespace namespace, String script) {
-    return namespace.call(
-        () -> {
-          Process process = Programs.command("sh", "-ec", script).redirectErrorStream(true).start();
-          String output =
-              new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-          assertThat(process.waitFor()).as("%s: %s", script, output).isZero();
-          return output;
-        });
+    return namespace.call(() -> {
+      Process process = Programs.command("sh", "-ec", script).redirectErrorStream(true).start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(process.waitFor()).as("%s: %s", script, output).isZero();
+      return output;
+    });
   }
 
   @Override

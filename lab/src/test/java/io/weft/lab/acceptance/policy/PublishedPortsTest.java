@@ -453,22 +453,21 @@ class PublishedPortsTest {
   private void proxy(String clients) {
     List<Frontend> frontends =
         TARGETS.stream()
-            .map(
-                target ->
-                    new Frontend(
-                        "web",
-                        target.protocol(),
-                        new IpPort(InetAddress.ofLiteral("10.32.9.9"), 80),
-                        List.of(),
-                        List.of(new HostPort(null, PORT)),
-                        false,
-                        List.of(List.of(new IpBlock(IpPrefix.parse(clients), List.of()))),
-                        Frontend.Algorithm.SOURCE_HASH,
-                        List.of(new IpPort(backend.ip(false), TestBackend.PORT)),
-                        Frontend.CatchUp.NONE,
-                        false,
-                        Frontend.Split.NONE,
-                        limit(target, false)))
+            .map(target ->
+                new Frontend(
+                    "web",
+                    target.protocol(),
+                    new IpPort(InetAddress.ofLiteral("10.32.9.9"), 80),
+                    List.of(),
+                    List.of(new HostPort(null, PORT)),
+                    false,
+                    List.of(List.of(new IpBlock(IpPrefix.parse(clients), List.of()))),
+                    Frontend.Algorithm.SOURCE_HASH,
+                    List.of(new IpPort(backend.ip(false), TestBackend.PORT)),
+                    Frontend.CatchUp.NONE,
+                    false,
+                    Frontend.Split.NONE,
+                    limit(target, false)))
             .toList();
     hosts.forEach(host -> host.node.namespace.run(() -> host.apply(frontends, false)));
   }

@@ -21,30 +21,27 @@ record RawSocket(int fd) implements AutoCloseable {
   static RawSocket ip(PolicyRig.Pod pod, boolean ipv6, int protocol) {
     return new RawSocket(
         pod.namespace()
-            .call(
-                () ->
-                    Sockets.socket(
-                        ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
-                        Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC,
-                        protocol)));
+            .call(() ->
+                Sockets.socket(
+                    ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
+                    Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC,
+                    protocol)));
   }
 
   static RawSocket frames(PolicyRig.Pod pod) {
     return pod.namespace()
-        .call(
-            () -> {
-              int fd =
-                  Sockets.socket(Sockets.AF_PACKET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, 0);
-              byte[] address =
-                  ByteBuffer.allocate(20)
-                      .putShort(2, ETH_P_ALL)
-                      .order(ByteOrder.nativeOrder())
-                      .putShort(0, (short) Sockets.AF_PACKET)
-                      .putInt(4, Sockets.ifNameToIndex("eth0"))
-                      .array();
-              Sockets.bind(fd, Arena.ofAuto().allocateFrom(JAVA_BYTE, address));
-              return new RawSocket(fd);
-            });
+        .call(() -> {
+          int fd = Sockets.socket(Sockets.AF_PACKET, Sockets.SOCK_RAW | Sockets.SOCK_CLOEXEC, 0);
+          byte[] address =
+              ByteBuffer.allocate(20)
+                  .putShort(2, ETH_P_ALL)
+                  .order(ByteOrder.nativeOrder())
+                  .putShort(0, (short) Sockets.AF_PACKET)
+                  .putInt(4, Sockets.ifNameToIndex("eth0"))
+                  .array();
+          Sockets.bind(fd, Arena.ofAuto().allocateFrom(JAVA_BYTE, address));
+          return new RawSocket(fd);
+        });
   }
 
   /** Ignores errors, since a filter in the sender's own namespace fails the call. */

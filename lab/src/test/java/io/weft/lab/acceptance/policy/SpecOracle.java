@@ -34,24 +34,20 @@ final class SpecOracle {
   private static boolean allows(List<JsonNode> specs, Connection c, boolean ingress) {
     List<JsonNode> isolating =
         specs.stream()
-            .filter(
-                spec ->
-                    affects(spec, ingress)
-                        && selects(
-                            spec.path("podSelector"), (ingress ? c.to() : c.from()).labels()))
+            .filter(spec ->
+                affects(spec, ingress)
+                    && selects(spec.path("podSelector"), (ingress ? c.to() : c.from()).labels()))
             .toList();
     return isolating.isEmpty()
         || isolating.stream()
             .flatMap(spec -> spec.path(ingress ? "ingress" : "egress").valueStream())
-            .anyMatch(
-                rule ->
-                    emptyOrAny(rule.path("ports"), port -> matchesPort(port, c))
-                        && (ingress
-                            ? emptyOrAny(
-                                rule.path("from"), peer -> matchesPeer(peer, c.from(), c.source()))
-                            : emptyOrAny(
-                                rule.path("to"),
-                                peer -> matchesPeer(peer, c.to(), c.destination()))));
+            .anyMatch(rule ->
+                emptyOrAny(rule.path("ports"), port -> matchesPort(port, c))
+                    && (ingress
+                        ? emptyOrAny(
+                            rule.path("from"), peer -> matchesPeer(peer, c.from(), c.source()))
+                        : emptyOrAny(
+                            rule.path("to"), peer -> matchesPeer(peer, c.to(), c.destination()))));
   }
 
   private static boolean affects(JsonNode spec, boolean ingress) {
@@ -102,7 +98,8 @@ final class SpecOracle {
         && selector
             .path("matchExpressions")
             .valueStream()
-            .allMatch(expression -> holds(expression, labels.get(expression.path("key").asString())));
+            .allMatch(
+                expression -> holds(expression, labels.get(expression.path("key").asString())));
   }
 
   private static boolean holds(JsonNode expression, @Nullable String value) {

@@ -29,9 +29,9 @@ class TenantLimitsTest {
 
   private static String admitProxy(String tenant) {
     return """
-        {podSelector: &own {matchLabels: {tenant: %s}},
-         ingress: [{from: [{podSelector: *own}, {podSelector: {matchLabels: {app: proxy}}}]}]}
-        """
+    {podSelector: &own {matchLabels: {tenant: %s}},
+     ingress: [{from: [{podSelector: *own}, {podSelector: {matchLabels: {app: proxy}}}]}]}
+    """
         .formatted(tenant);
   }
 

@@ -41,22 +41,21 @@ class ZoneMoveTest {
   void balance() {
     List<Frontend> frontends =
         Stream.of(PortRange.Protocol.TCP, PortRange.Protocol.UDP)
-            .map(
-                protocol ->
-                    new Frontend(
-                        "db",
-                        protocol,
-                        VIRTUAL,
-                        List.of(),
-                        List.of(),
-                        false,
-                        List.of(),
-                        Frontend.Algorithm.ROUND_ROBIN,
-                        List.of(new IpPort(db.ip(false), 80)),
-                        Frontend.CatchUp.NONE,
-                        false,
-                        Frontend.Split.NONE,
-                        Frontend.Limit.NONE))
+            .map(protocol ->
+                new Frontend(
+                    "db",
+                    protocol,
+                    VIRTUAL,
+                    List.of(),
+                    List.of(),
+                    false,
+                    List.of(),
+                    Frontend.Algorithm.ROUND_ROBIN,
+                    List.of(new IpPort(db.ip(false), 80)),
+                    Frontend.CatchUp.NONE,
+                    false,
+                    Frontend.Split.NONE,
+                    Frontend.Limit.NONE))
             .toList();
     host.services =
         List.of(
@@ -100,13 +99,12 @@ class ZoneMoveTest {
         CompletableFuture<Void> moved = CompletableFuture.runAsync(() -> displace(displaced));
         try {
           web.namespace()
-              .call(
-                  () -> {
-                    while (!moved.isDone()) {
-                      greet(server);
-                    }
-                    return true;
-                  });
+              .call(() -> {
+                while (!moved.isDone()) {
+                  greet(server);
+                }
+                return true;
+              });
         } finally {
           moved.get();
         }

@@ -36,11 +36,11 @@ final class CompletionCommand implements Runnable {
 
   private static final String FISH =
       """
-    function __weft_words
-      set -l words weft (commandline -opc)[2..]
-      string replace -ra -- ' (-o|--output|--socket|-c|--config)[ =][^ ]+' '' "$words"
-    end
-    """;
+      function __weft_words
+        set -l words weft (commandline -opc)[2..]
+        string replace -ra -- ' (-o|--output|--socket|-c|--config)[ =][^ ]+' '' "$words"
+      end
+      """;
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -56,10 +56,10 @@ final class CompletionCommand implements Runnable {
           case bash -> AutoComplete.bash(root.name(), root.commandLine());
           case zsh ->
               """
-    #compdef weft
-    %s
-    if [[ $funcstack[1] == _weft ]]; then _weft "$@"; else compdef _weft weft; fi
-    """
+              #compdef weft
+              %s
+              if [[ $funcstack[1] == _weft ]]; then _weft "$@"; else compdef _weft weft; fi
+              """
                   .formatted(zsh(root));
           case fish -> FISH + fish(root, "^weft");
         });
@@ -95,15 +95,15 @@ final class CompletionCommand implements Runnable {
     }
     return functions
         + """
-    %s() {
-      local curcontext=$curcontext state line
-      local -a verbs=(%s)
-      _arguments -C %s '1: :->verb' '*:: :->rest'
-      case $state:$words[1] in
-        verb:*) _describe command verbs ;;
-    %s  esac
-    }
-    """
+        %s() {
+          local curcontext=$curcontext state line
+          local -a verbs=(%s)
+          _arguments -C %s '1: :->verb' '*:: :->rest'
+          case $state:$words[1] in
+            verb:*) _describe command verbs ;;
+        %s  esac
+        }
+        """
             .formatted(function, verbs, options, cases);
   }
 

@@ -44,15 +44,14 @@ final class GlobalFlags {
             .description("Configuration file, for commands that read one.")
             .build());
     spec.subcommands()
-        .forEach(
-            (name, command) -> {
-              for (OptionSpec flag : spec.options()) {
-                if (TOLERANT.contains(name)
-                    && command.getCommandSpec().findOption(flag.longestName()) == null) {
-                  command.getCommandSpec().addOption(flag.toBuilder().hidden(true).build());
-                }
-              }
-            });
+        .forEach((name, command) -> {
+          for (OptionSpec flag : spec.options()) {
+            if (TOLERANT.contains(name)
+                && command.getCommandSpec().findOption(flag.longestName()) == null) {
+              command.getCommandSpec().addOption(flag.toBuilder().hidden(true).build());
+            }
+          }
+        });
   }
 
   /** The first word that is neither a flag nor a flag's value; empty if there is none. */

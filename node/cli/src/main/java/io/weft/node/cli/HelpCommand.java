@@ -101,8 +101,7 @@ final class HelpCommand implements Callable<Integer> {
                       : "see 'weft help manual' and 'weft help --all'"));
     }
     root.getOut().println("The manual has these sections on it:");
-    sections.forEach(
-        section ->
-            root.getOut().printf("  weft help %-24s %s%n", section.page(), section.heading()));
+    sections.forEach(section ->
+        root.getOut().printf("  weft help %-24s %s%n", section.page(), section.heading()));
   }
 }

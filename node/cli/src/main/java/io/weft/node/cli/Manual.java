@@ -36,7 +36,8 @@ record Manual(Path root, List<String> pages) {
               .filter(file -> file.endsWith(".md"))
               .map(Manual::pageName)
               .sorted(
-                  Comparator.comparingInt(page -> DIRECTORIES.indexOf(page.replaceAll("[^/]+$", ""))))
+                  Comparator.comparingInt(
+                      page -> DIRECTORIES.indexOf(page.replaceAll("[^/]+$", ""))))
               .toList());
     }
   }

@@ -37,10 +37,9 @@ final class SpecViews {
         policy.directions().get(direction),
         rules ->
             rules.stream()
-                .map(
-                    rule ->
-                        new PolicySpecRule(
-                            rule.peers().stream().map(SpecViews::view).toList(), rule.portTexts()))
+                .map(rule ->
+                    new PolicySpecRule(
+                        rule.peers().stream().map(SpecViews::view).toList(), rule.portTexts()))
                 .toList());
   }
 
@@ -96,10 +95,8 @@ final class SpecViews {
 
   private static List<Policy.Rule> rules(List<PolicySpecRule> rules) {
     return rules.stream()
-        .map(
-            rule ->
-                Policy.Rule.parse(
-                    rule.peers().stream().map(SpecViews::peer).toList(), rule.ports()))
+        .map(rule ->
+            Policy.Rule.parse(rule.peers().stream().map(SpecViews::peer).toList(), rule.ports()))
         .toList();
   }
 
@@ -119,10 +116,9 @@ final class SpecViews {
     return new LabelSelector(
         selector.matchLabels(),
         selector.matchExpressions().stream()
-            .map(
-                e ->
-                    new LabelSelector.Expression(
-                        e.key(), LabelSelector.Operator.parse(e.operator()), e.values()))
+            .map(e ->
+                new LabelSelector.Expression(
+                    e.key(), LabelSelector.Operator.parse(e.operator()), e.values()))
             .toList());
   }
 

@@ -34,25 +34,24 @@ public record PolicyRow(
     List<PolicyRow> rows = new ArrayList<>();
     policy
         .directions()
-        .forEach(
-            (direction, rules) -> {
-              boolean ingress = direction == PolicyDirection.INGRESS;
-              BiConsumer<String, @Nullable String> row =
-                  (peers, ports) ->
-                      rows.add(
-                          new PolicyRow(
-                              policy.name(),
-                              policy.network(),
-                              policy.select().toString(),
-                              ingress ? peers : null,
-                              ports,
-                              ingress ? null : peers,
-                              count));
-              if (rules.isEmpty()) {
-                row.accept("nobody", null);
-              }
-              rules.forEach(rule -> row.accept(rule.peersText(), rule.portsText()));
-            });
+        .forEach((direction, rules) -> {
+          boolean ingress = direction == PolicyDirection.INGRESS;
+          BiConsumer<String, @Nullable String> row =
+              (peers, ports) ->
+                  rows.add(
+                      new PolicyRow(
+                          policy.name(),
+                          policy.network(),
+                          policy.select().toString(),
+                          ingress ? peers : null,
+                          ports,
+                          ingress ? null : peers,
+                          count));
+          if (rules.isEmpty()) {
+            row.accept("nobody", null);
+          }
+          rules.forEach(rule -> row.accept(rule.peersText(), rule.portsText()));
+        });
     return Collections.unmodifiableList(rows);
   }
 }

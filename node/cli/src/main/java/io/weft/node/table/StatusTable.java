@@ -64,14 +64,11 @@ public final class StatusTable {
           + (names.isEmpty() ? Math.min(s.mtu(), RegistryLimits.DEFAULT_MTU) : names.firstKey());
     }
     StringJoiner text = new StringJoiner("; ");
-    names.forEach(
-        (mtu, in) ->
-            text.add(
-                mtu
-                    + " in "
-                    + (in.size() > NETWORKS_NAMED
-                        ? in.size() + " networks"
-                        : String.join(", ", in))));
+    names.forEach((mtu, in) ->
+        text.add(
+            mtu
+                + " in "
+                + (in.size() > NETWORKS_NAMED ? in.size() + " networks" : String.join(", ", in))));
     return text.toString();
   }
 

@@ -55,14 +55,14 @@ class PolicyFileTest {
         parse(
                 MANIFEST
                     + """
-        podSelector: {matchLabels: {a: "null", b: "1.10", "c: d": "\\"}\\n\\e\\U0001f600", e: ""}}
-          ingress: [{}, {ports: [{port: http}, {protocol: UDP}]}]
-          egress:
-          - to:
-            - ipBlock: {cidr: "::/0", except: ["fd00::/8"]}
-            - podSelector: {}
-              namespaceSelector: {matchExpressions: [{key: k, operator: In, values: [x, "no"]}]}
-        """)
+                    podSelector: {matchLabels: {a: "null", b: "1.10", "c: d": "\\"}\\n\\e\\U0001f600", e: ""}}
+                      ingress: [{}, {ports: [{port: http}, {protocol: UDP}]}]
+                      egress:
+                      - to:
+                        - ipBlock: {cidr: "::/0", except: ["fd00::/8"]}
+                        - podSelector: {}
+                          namespaceSelector: {matchExpressions: [{key: k, operator: In, values: [x, "no"]}]}
+                    """)
             .withAudit(true);
     assertThat(parse(NetworkPolicyWriter.write(PolicyViews.policy(policy)))).isEqualTo(policy);
     assertThat(parse(HEAD + "audit: true").audit()).isTrue();
@@ -152,15 +152,14 @@ class PolicyFileTest {
             "[egress]",
             "allow: []\n" + rules,
             "[egress, ingress]")
-        .forEach(
-            (text, directions) -> {
-              PolicyView view = parse(HEAD + text);
-              Policy policy = PolicyViews.policy(view);
-              assertThat(policy.directions().keySet()).hasToString(directions);
-              assertThat(parse(PolicyWriter.write(policy))).isEqualTo(view);
-              assertThat(parse(Json.line(view))).isEqualTo(view);
-              assertThat(Json.request(Json.bytes(view), PolicyView.class)).isEqualTo(view);
-            });
+        .forEach((text, directions) -> {
+          PolicyView view = parse(HEAD + text);
+          Policy policy = PolicyViews.policy(view);
+          assertThat(policy.directions().keySet()).hasToString(directions);
+          assertThat(parse(PolicyWriter.write(policy))).isEqualTo(view);
+          assertThat(parse(Json.line(view))).isEqualTo(view);
+          assertThat(Json.request(Json.bytes(view), PolicyView.class)).isEqualTo(view);
+        });
     assertThat(Json.line(parse(HEAD))).doesNotContain("egress");
     String json =
         "{'name':'a','network':'b','select':{},'egress':[{'domain':'a.example'}]}"
@@ -240,12 +239,10 @@ egress:
             5,
             "egress: []\nreject: true",
             5)
-        .forEach(
-            (text, level) -> {
-              Policy policy = PolicyViews.policy(parse(HEAD + text));
-              assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level())
-                  .isEqualTo(level);
-            });
+        .forEach((text, level) -> {
+          Policy policy = PolicyViews.policy(parse(HEAD + text));
+          assertThat(new PolicyCommands.ApplyPolicy(policy).requirement().level()).isEqualTo(level);
+        });
   }
 
   @Test

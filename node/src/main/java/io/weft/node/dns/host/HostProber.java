@@ -28,18 +28,17 @@ public final class HostProber {
 
   /** Starts a probe and returns at once. A timeout is not reported. */
   public static void start(HostProbe probe, Consumer<HostInput> inputs) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            if (succeeds(probe)) {
-              inputs.accept(new NameController.Responded(probe));
-            }
-          } catch (PortUnreachableException _) {
-            inputs.accept(new NameController.PortClosed(probe.host()));
-          } catch (IOException | RuntimeException e) {
-            LOG.debug("event=host-probe-failed cause=\"{}\"", e.toString());
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        if (succeeds(probe)) {
+          inputs.accept(new NameController.Responded(probe));
+        }
+      } catch (PortUnreachableException _) {
+        inputs.accept(new NameController.PortClosed(probe.host()));
+      } catch (IOException | RuntimeException e) {
+        LOG.debug("event=host-probe-failed cause=\"{}\"", e.toString());
+      }
+    });
   }
 
   private static boolean succeeds(HostProbe probe) throws IOException {

@@ -61,12 +61,11 @@ public final class ClaimVerifier {
     Set<Claim> claims = new LinkedHashSet<>();
     permits
         .claims(rules.endpointIds())
-        .forEach(
-            (name, addresses) -> {
-              if (rules.mention(name)) {
-                claims.add(new Claim(name, addresses, rules.verifiers()));
-              }
-            });
+        .forEach((name, addresses) -> {
+          if (rules.mention(name)) {
+            claims.add(new Claim(name, addresses, rules.verifiers()));
+          }
+        });
     Deque<Claim> queue = new ArrayDeque<>(claims);
     queue.removeIf(attempted::contains);
     // Only the engine knows the container's --dns servers.
@@ -111,15 +110,14 @@ public final class ClaimVerifier {
   private CompletableFuture<Void> lookUp(Query query, boolean tcp, Set<InetAddress> missing) {
     return fromHost
         .respond(query, tcp)
-        .thenCompose(
-            response -> {
-              Answer answer = response.answer();
-              if (answer != null) {
-                answer.addresses().forEach(missing::remove);
-              }
-              return response.isTruncated() && !tcp
-                  ? lookUp(query, true, missing)
-                  : CompletableFuture.<Void>completedFuture(null);
-            });
+        .thenCompose(response -> {
+          Answer answer = response.answer();
+          if (answer != null) {
+            answer.addresses().forEach(missing::remove);
+          }
+          return response.isTruncated() && !tcp
+              ? lookUp(query, true, missing)
+              : CompletableFuture.<Void>completedFuture(null);
+        });
   }
 }

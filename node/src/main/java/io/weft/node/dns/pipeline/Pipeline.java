@@ -83,15 +83,14 @@ public final class Pipeline {
             ? resolve(request)
             : request.finish(query.status(), DnsStats.Result.INVALID).now();
     stats.track(reply);
-    return reply.handle(
-        (done, failure) -> {
-          if (failure != null) {
-            LOG.debug("event=dns-query-failed", failure);
-          }
-          Reply sent = failure == null ? done : request.fail();
-          stats.record(sent.result());
-          return sent.response();
-        });
+    return reply.handle((done, failure) -> {
+      if (failure != null) {
+        LOG.debug("event=dns-query-failed", failure);
+      }
+      Reply sent = failure == null ? done : request.fail();
+      stats.record(sent.result());
+      return sent.response();
+    });
   }
 
   /** Counts a query that is yet to arrive as in flight, until the future completes. */
@@ -121,13 +120,12 @@ public final class Pipeline {
 
   private CompletableFuture<Reply> resolveAt(Request request, Scope scope, Source.Servers source) {
     return forward(request, scope, source)
-        .thenCompose(
-            reply -> {
-              Referral referral = source.zone() ? reply.response().referral() : null;
-              return referral == null
-                  ? finishChain(request, source, reply)
-                  : followReferral(request, scope, source, referral);
-            });
+        .thenCompose(reply -> {
+          Referral referral = source.zone() ? reply.response().referral() : null;
+          return referral == null
+              ? finishChain(request, source, reply)
+              : followReferral(request, scope, source, referral);
+        });
   }
 
   /** Queries the servers of a delegated subzone, since stub resolvers do not. */
@@ -144,17 +142,15 @@ public final class Pipeline {
         CompletableFuture.completedFuture(referral.glue());
     for (String server : referral.servers()) {
       addresses =
-          addresses.thenCompose(
-              known ->
-                  known.isEmpty()
-                      ? addressesOf(server, next.depth())
-                      : CompletableFuture.completedFuture(known));
+          addresses.thenCompose(known ->
+              known.isEmpty()
+                  ? addressesOf(server, next.depth())
+                  : CompletableFuture.completedFuture(known));
     }
-    return addresses.thenCompose(
-        known ->
-            Source.delegated(scope, next, parent, known) instanceof Source.Servers child
-                ? resolveAt(next, scope, child)
-                : request.fail().now());
+    return addresses.thenCompose(known ->
+        Source.delegated(scope, next, parent, known) instanceof Source.Servers child
+            ? resolveAt(next, scope, child)
+            : request.fail().now());
   }
 
   private CompletableFuture<List<InetAddress>> addressesOf(String server, int depth) {
@@ -234,17 +230,13 @@ public final class Pipeline {
       return request.finish(code, DnsStats.Result.REFUSED).now();
     }
     return exchange(request, source, true)
-        .thenCompose(
-            response -> {
-              Answer answer = Objects.requireNonNull(response.answer());
-              boolean trusted = source.trust() == Source.Trust.TRUSTED;
-              return gate.open(rules, names, trusted ? answer : answer.onlyPrivate())
-                  .thenCompose(
-                      opened ->
-                          opened
-                              ? report(rules, names.getFirst(), response).now()
-                              : withhold(request));
-            });
+        .thenCompose(response -> {
+          Answer answer = Objects.requireNonNull(response.answer());
+          boolean trusted = source.trust() == Source.Trust.TRUSTED;
+          return gate.open(rules, names, trusted ? answer : answer.onlyPrivate())
+              .thenCompose(opened ->
+                  opened ? report(rules, names.getFirst(), response).now() : withhold(request));
+        });
   }
 
   /**
@@ -265,10 +257,9 @@ public final class Pipeline {
             ? zones.query(source.servers(), query, tcp)
             : Failover.query(
                 transport, source.servers(), query.minimal(transport.nextQueryId()), tcp);
-    return sent.thenApply(
-        outcome ->
-            Objects.requireNonNullElseGet(
-                outcome.orFailure(query).restore(query, tcp), () -> request.fail().response()));
+    return sent.thenApply(outcome ->
+        Objects.requireNonNullElseGet(
+            outcome.orFailure(query).restore(query, tcp), () -> request.fail().response()));
   }
 
   /** Keeps an unrestricted answer for later rules. The client gets it even if that fails. */
@@ -322,11 +313,10 @@ public final class Pipeline {
     // A recursive server may have followed the chain, to a private name without such records.
     boolean recursive = reply.response().isFromRecursiveServer();
     return follow(request, aliases, targets)
-        .thenApply(
-            followed -> {
-              Response response = followed.response();
-              return !recursive || response.hasData() || response.isTruncated() ? followed : reply;
-            });
+        .thenApply(followed -> {
+          Response response = followed.response();
+          return !recursive || response.hasData() || response.isTruncated() ? followed : reply;
+        });
   }
 
   /** Resolves the last target. Stub resolvers do not, so the response must have the whole chain. */
@@ -337,11 +327,10 @@ public final class Pipeline {
     }
     Query target = request.query().renamed(targets.getLast(), transport.nextQueryId());
     return resolve(new Request(target, request.tcp(), aliases, request.depth() + 1))
-        .thenApply(
-            reply ->
-                new Reply(
-                    new ResponseWriter(request.query())
-                        .finishAlias(targets, reply.response(), request.tcp()),
-                    reply.result()));
+        .thenApply(reply ->
+            new Reply(
+                new ResponseWriter(request.query())
+                    .finishAlias(targets, reply.response(), request.tcp()),
+                reply.result()));
   }
 }

@@ -73,23 +73,22 @@ public final class AnswerVerifier {
     Query repeat = query.minimal(transport.nextQueryId());
     var _ =
         Failover.query(transport, rules.verifiers().servers(), repeat, tcp)
-            .thenAccept(
-                outcome -> {
-                  boolean waiting = patience.cancel(false);
-                  Response response = outcome.orFailure(repeat).restore(query, tcp);
-                  Answer answer = response == null ? null : response.answer();
-                  if (answer != null && !answer.isEmpty()) {
-                    remember(question, answer);
-                    var recorded = gate.record(rules, chain, answer);
-                    if (waiting && replace) {
-                      var _ = recorded.thenRun(() -> result.complete(response));
-                      return;
-                    }
-                  }
-                  if (waiting) {
-                    keep.run();
-                  }
-                });
+            .thenAccept(outcome -> {
+              boolean waiting = patience.cancel(false);
+              Response response = outcome.orFailure(repeat).restore(query, tcp);
+              Answer answer = response == null ? null : response.answer();
+              if (answer != null && !answer.isEmpty()) {
+                remember(question, answer);
+                var recorded = gate.record(rules, chain, answer);
+                if (waiting && replace) {
+                  var _ = recorded.thenRun(() -> result.complete(response));
+                  return;
+                }
+              }
+              if (waiting) {
+                keep.run();
+              }
+            });
     return result;
   }
 

@@ -50,15 +50,14 @@ final class MovedResolver {
         List.of(zone, name).forEach(chain -> table.rule(chain).inBy(LOOPBACK).accept());
       }
       new TreeMap<>(listeners)
-          .forEach(
-              (protocol, listener) -> {
-                QueryRedirect.track(
-                    query(table.rule(zone), protocol).in(asked), protocol, listener.getPort());
-                query(table.rule(nat), protocol)
-                    .in(asked)
-                    .nat()
-                    .to(listener.getAddress(), listener.getPort());
-              });
+          .forEach((protocol, listener) -> {
+            QueryRedirect.track(
+                query(table.rule(zone), protocol).in(asked), protocol, listener.getPort());
+            query(table.rule(nat), protocol)
+                .in(asked)
+                .nat()
+                .to(listener.getAddress(), listener.getPort());
+          });
       table
           .rule(name)
           .to(Resolver.ADDRESS.getAddress())

@@ -317,14 +317,13 @@ public final class ResolverSet {
    */
   public void updateNeighbours() {
     Map.copyOf(running)
-        .forEach(
-            (inode, one) -> {
-              if (!one.replaced().equals(scopes.resolvers(one.clients()))
-                  || (one.engine() == Resolver.Engine.GUARDED
-                      && scopes.otherNetworks(one.clients()).findAny().isPresent())) {
-                update(inode);
-              }
-            });
+        .forEach((inode, one) -> {
+          if (!one.replaced().equals(scopes.resolvers(one.clients()))
+              || (one.engine() == Resolver.Engine.GUARDED
+                  && scopes.otherNetworks(one.clients()).findAny().isPresent())) {
+            update(inode);
+          }
+        });
   }
 
   /** Verifies the earlier lookups of the containers that a domain rule selects. */

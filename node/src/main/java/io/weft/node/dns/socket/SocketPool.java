@@ -57,11 +57,10 @@ final class SocketPool {
     var _ =
         channel
             .closeFuture()
-            .addListener(
-                _ -> {
-                  release(slots, slot);
-                  owners.remove(owner, List.of());
-                });
+            .addListener(_ -> {
+              release(slots, slot);
+              owners.remove(owner, List.of());
+            });
   }
 
   private void release(List<Slot> slots, Slot slot) {

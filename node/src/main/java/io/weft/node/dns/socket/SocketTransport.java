@@ -66,11 +66,10 @@ final class SocketTransport implements Transport {
     // After a failed connect the write fails too, which closes the channel.
     channel
         .connect(server.server(), server.source())
-        .addListener(
-            _ ->
-                channel
-                    .writeAndFlush(query.forwarded())
-                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+        .addListener(_ ->
+            channel
+                .writeAndFlush(query.forwarded())
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
     // The bookkeeping overlaps with the server's work.
     channels.add(channel);
     loop.forwards().add(owner, channel, () -> receiver.result.complete(Outcome.Failure.NO_SOCKET));
@@ -80,11 +79,10 @@ final class SocketTransport implements Transport {
     result.whenComplete((_, _) -> channel.close());
     channel
         .closeFuture()
-        .addListener(
-            _ -> {
-              timeout.cancel(false);
-              result.complete(Outcome.Failure.UNREACHABLE);
-            });
+        .addListener(_ -> {
+          timeout.cancel(false);
+          result.complete(Outcome.Failure.UNREACHABLE);
+        });
     return result;
   }
 

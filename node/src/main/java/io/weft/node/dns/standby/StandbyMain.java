@@ -50,9 +50,8 @@ public final class StandbyMain {
     }
     // Each close can wait for an RCU grace period.
     Thread.ofPlatform()
-        .start(
-            () ->
-                Arrays.stream(arguments).skip(2).map(Integer::valueOf).forEach(Descriptors::close));
+        .start(() ->
+            Arrays.stream(arguments).skip(2).map(Integer::valueOf).forEach(Descriptors::close));
     int polls = 0;
     int running = 0;
     while (file.token().equals(token)) {

@@ -216,10 +216,9 @@ public final class Scopes {
     return Stream.concat(
             networks.stream()
                 .filter(network -> own.contains(network.id()))
-                .flatMap(
-                    network ->
-                        Stream.concat(
-                            Stream.of(network.subnet()), Stream.ofNullable(network.subnet6()))),
+                .flatMap(network ->
+                    Stream.concat(
+                        Stream.of(network.subnet()), Stream.ofNullable(network.subnet6()))),
             otherNetworks(clients)
                 .flatMap(network -> network.containers().stream())
                 .flatMap(container -> container.addresses().stream())

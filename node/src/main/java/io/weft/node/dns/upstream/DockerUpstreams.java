@@ -27,13 +27,12 @@ public record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress
       return List.of(Upstream.ENGINE);
     }
     return servers.stream()
-        .map(
-            server ->
-                rules.reaches(server)
-                        || (custom
-                            && (isItself(server) || zone.contains(server) || isNeighbour(server)))
-                    ? Upstream.ENGINE
-                    : Upstream.fromHost(server))
+        .map(server ->
+            rules.reaches(server)
+                    || (custom
+                        && (isItself(server) || zone.contains(server) || isNeighbour(server)))
+                ? Upstream.ENGINE
+                : Upstream.fromHost(server))
         .distinct()
         .toList();
   }
@@ -45,9 +44,8 @@ public record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress
             .filter(server -> !isForgeable(server))
             .filter(server -> !isInternal() || zone.contains(server) || isNeighbour(server))
             // The host has no route into a Weft network.
-            .map(
-                server ->
-                    zone.contains(server) ? Upstream.fromInside(server) : Upstream.fromHost(server))
+            .map(server ->
+                zone.contains(server) ? Upstream.fromInside(server) : Upstream.fromHost(server))
             .toList();
     if (!chosen.isEmpty()) {
       return chosen;
@@ -69,9 +67,8 @@ public record DockerUpstreams(EngineSandbox sandbox, Zone zone, List<InetAddress
     List<Upstream> fromHost =
         trusted.stream()
             .filter(server -> !server.inside())
-            .filter(
-                server ->
-                    enforced || custom.isEmpty() || !zone.routes(server.server().getAddress()))
+            .filter(server ->
+                enforced || custom.isEmpty() || !zone.routes(server.server().getAddress()))
             .toList();
     return new Verifiers(
         fromHost,

@@ -39,14 +39,13 @@ public final class EngineLookup {
       Transport transport, List<Upstream> engine, CompletableFuture<Outcome> result) {
     var _ =
         Failover.query(transport, engine, Query.empty(transport.nextQueryId()), false)
-            .thenAccept(
-                outcome ->
-                    unlessDone(
-                        transport,
-                        result,
-                        outcome == Outcome.Failure.NO_SOCKET
-                            ? () -> probe(transport, engine, result)
-                            : () -> result.complete(Outcome.Failure.TIMEOUT)));
+            .thenAccept(outcome ->
+                unlessDone(
+                    transport,
+                    result,
+                    outcome == Outcome.Failure.NO_SOCKET
+                        ? () -> probe(transport, engine, result)
+                        : () -> result.complete(Outcome.Failure.TIMEOUT)));
   }
 
   private static void unlessDone(Transport transport, CompletableFuture<?> result, Runnable next) {
@@ -59,9 +58,8 @@ public final class EngineLookup {
   public static boolean isContainer(Response response) {
     return response.answerRecords().stream()
         .limit(1)
-        .anyMatch(
-            first ->
-                CONTAINER_TYPES.contains(QueryType.of(first.type()))
-                    && first.ttlSeconds() == CONTAINER_TTL_SECONDS);
+        .anyMatch(first ->
+            CONTAINER_TYPES.contains(QueryType.of(first.type()))
+                && first.ttlSeconds() == CONTAINER_TTL_SECONDS);
   }
 }

@@ -29,11 +29,10 @@ public final class Failover {
     }
     return transport
         .exchange(servers.getFirst(), query, tcp, NEXT_SERVER_MILLIS)
-        .thenCompose(
-            outcome ->
-                isFinal(outcome)
-                    ? CompletableFuture.completedFuture(outcome)
-                    : query(transport, servers.subList(1, servers.size()), query, tcp));
+        .thenCompose(outcome ->
+            isFinal(outcome)
+                ? CompletableFuture.completedFuture(outcome)
+                : query(transport, servers.subList(1, servers.size()), query, tcp));
   }
 
   private static boolean isFinal(Outcome outcome) {

@@ -73,12 +73,11 @@ public final class ResponseWriter extends DefaultDnsRecordEncoder {
         srv.addresses().forEach(address -> glue.putIfAbsent(address, target));
       }
     }
-    glue.forEach(
-        (address, owner) -> {
-          if (append(owner, new ZoneRecord.Address(address), limit)) {
-            additionals++;
-          }
-        });
+    glue.forEach((address, owner) -> {
+      if (append(owner, new ZoneRecord.Address(address), limit)) {
+        additionals++;
+      }
+    });
     return this;
   }
 

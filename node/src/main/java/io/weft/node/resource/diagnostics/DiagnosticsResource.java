@@ -35,13 +35,12 @@ public record DiagnosticsResource(EffectiveConfig config, RecentLog log, Supplie
   private static String threads() {
     StringBuilder text = new StringBuilder();
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              text.append(thread.getName()).append(' ').append(thread.getState()).append('\n');
-              for (StackTraceElement frame : frames) {
-                text.append("    at ").append(frame).append('\n');
-              }
-            });
+        .forEach((thread, frames) -> {
+          text.append(thread.getName()).append(' ').append(thread.getState()).append('\n');
+          for (StackTraceElement frame : frames) {
+            text.append("    at ").append(frame).append('\n');
+          }
+        });
     return text.toString();
   }
 }

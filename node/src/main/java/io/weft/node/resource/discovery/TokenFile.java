@@ -49,11 +49,9 @@ final class TokenFile {
 
   boolean admits(String bearer) {
     return read()
-        .filter(
-            token ->
-                MessageDigest.isEqual(
-                    token.getBytes(StandardCharsets.UTF_8),
-                    bearer.getBytes(StandardCharsets.UTF_8)))
+        .filter(token ->
+            MessageDigest.isEqual(
+                token.getBytes(StandardCharsets.UTF_8), bearer.getBytes(StandardCharsets.UTF_8)))
         .isPresent();
   }
 

@@ -66,46 +66,40 @@ public final class WithheldLabels {
         new RpcController.Serve(
             RpcTopic.DISCOVERY_LABELS,
             request ->
-                Thread.startVirtualThread(
-                    () -> {
-                      Response response;
-                      try {
-                        response =
-                            own(
-                                calls,
-                                request.peer(),
-                                Json.answer(request.payload(), Request.class));
-                      } catch (IOException | RuntimeException _) {
-                        response =
-                            new Response(Map.of()); // the peer reports each endpoint that it lacks
-                      }
-                      calls.put(new RpcController.Respond(request, Json.bytes(response)));
-                    })));
+                Thread.startVirtualThread(() -> {
+                  Response response;
+                  try {
+                    response =
+                        own(calls, request.peer(), Json.answer(request.payload(), Request.class));
+                  } catch (IOException | RuntimeException _) {
+                    response =
+                        new Response(Map.of()); // the peer reports each endpoint that it lacks
+                  }
+                  calls.put(new RpcController.Respond(request, Json.bytes(response)));
+                })));
   }
 
   /** A worker gets only the discovery labels of the networks in its scope. */
   private static Response own(CoreClient calls, NodeId peer, Request request) {
-    return calls.endpoints(
-        core -> {
-          Map<String, Map<String, String>> found = new TreeMap<>();
-          Grant grant = core.registry().grant(peer).orElse(null);
-          for (String id : request.ids().stream().limit(BATCH).toList()) {
-            LocalEndpoint endpoint = core.lifecycle().published().get(id);
-            if (grant != null
-                && endpoint != null
-                && grant.scope().allowsNetwork(endpoint.networkName())) {
-              Map<String, String> labels = new TreeMap<>(endpoint.record().labels());
-              labels
-                  .keySet()
-                  .removeIf(
-                      key ->
-                          !LabelGroup.isDiscovery(key)
-                              && (grant.isWorker() || !request.keys().contains(key)));
-              found.put(id, labels);
-            }
-          }
-          return new Response(found);
-        });
+    return calls.endpoints(core -> {
+      Map<String, Map<String, String>> found = new TreeMap<>();
+      Grant grant = core.registry().grant(peer).orElse(null);
+      for (String id : request.ids().stream().limit(BATCH).toList()) {
+        LocalEndpoint endpoint = core.lifecycle().published().get(id);
+        if (grant != null
+            && endpoint != null
+            && grant.scope().allowsNetwork(endpoint.networkName())) {
+          Map<String, String> labels = new TreeMap<>(endpoint.record().labels());
+          labels
+              .keySet()
+              .removeIf(key ->
+                  !LabelGroup.isDiscovery(key)
+                      && (grant.isWorker() || !request.keys().contains(key)));
+          found.put(id, labels);
+        }
+      }
+      return new Response(found);
+    });
   }
 
   /**
@@ -129,18 +123,17 @@ public final class WithheldLabels {
     visible.stream()
         .filter(source -> source.live() && isOutdated(source, keys))
         .collect(Collectors.groupingBy(source -> source.host().id()))
-        .forEach(
-            (host, sources) ->
-                started.put(
+        .forEach((host, sources) ->
+            started.put(
+                host,
+                fetching.compute(
                     host,
-                    fetching.compute(
-                        host,
-                        (_, running) ->
-                            running != null && !running.isDone()
-                                ? running
-                                : CompletableFuture.runAsync(
-                                    () -> fetch(self, host, sources, keys),
-                                    Thread::startVirtualThread))));
+                    (_, running) ->
+                        running != null && !running.isDone()
+                            ? running
+                            : CompletableFuture.runAsync(
+                                () -> fetch(self, host, sources, keys),
+                                Thread::startVirtualThread))));
     var _ =
         CompletableFuture.allOf(started.values().toArray(CompletableFuture<?>[]::new))
             .exceptionally(_ -> null)
@@ -155,13 +148,12 @@ public final class WithheldLabels {
         SortedMap<String, String> labels = new TreeMap<>(fetched.labels());
         labels
             .entrySet()
-            .removeIf(
-                label ->
-                    !source
-                        .host()
-                        .grant()
-                        .scope()
-                        .allowsEndpointLabel(label.getKey(), label.getValue()));
+            .removeIf(label ->
+                !source
+                    .host()
+                    .grant()
+                    .scope()
+                    .allowsEndpointLabel(label.getKey(), label.getValue()));
         labels.putAll(source.endpoint().labels());
         completed.add(
             new Labelled(
@@ -198,19 +190,17 @@ public final class WithheldLabels {
             host.equals(self)
                 ? own(calls, self, request)
                 : Json.answer(
-                    calls.await(
-                        reply ->
-                            new RpcController.Call(
-                                host, RpcTopic.DISCOVERY_LABELS, Json.bytes(request), reply)),
+                    calls.await(reply ->
+                        new RpcController.Call(
+                            host, RpcTopic.DISCOVERY_LABELS, Json.bytes(request), reply)),
                     Response.class);
         for (Labelled source : batch) {
           Optional.ofNullable(response.labels().get(source.endpoint().id()))
               .filter(LabelLimits.LARGE::allows)
-              .ifPresent(
-                  labels ->
-                      cache.put(
-                          new Key(host, source.endpoint().id(), keys),
-                          new Fetched(version(source), labels)));
+              .ifPresent(labels ->
+                  cache.put(
+                      new Key(host, source.endpoint().id(), keys),
+                      new Fetched(version(source), labels)));
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);

@@ -218,16 +218,13 @@ public final class EndpointResource {
       @Param(name = "network", description = "The network name.") String network) {
     LocalEndpoint endpoint =
         exposed(network)
-            .orElseThrow(
-                () ->
-                    notFound(
-                        "network '%s' is not exposed on this host; see 'weft endpoints'"
-                            .formatted(calls.network(network).name())));
+            .orElseThrow(() ->
+                notFound(
+                    "network '%s' is not exposed on this host; see 'weft endpoints'"
+                        .formatted(calls.network(network).name())));
     return calls
-        .<Boolean>ask(
-            reply ->
-                new HostInput.EndpointStep(
-                    new EndpointRequest.Release(endpoint.owner(), false, reply)))
+        .<Boolean>ask(reply ->
+            new HostInput.EndpointStep(new EndpointRequest.Release(endpoint.owner(), false, reply)))
         .thenCompose(_ -> view(endpoint));
   }
 

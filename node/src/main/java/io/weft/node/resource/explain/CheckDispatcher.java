@@ -90,10 +90,9 @@ final class CheckDispatcher {
     }
     boolean inScope =
         core.localEndpoints().stream()
-            .anyMatch(
-                e ->
-                    e.record().id().equals(request.endpoint())
-                        && core.mayUse(peer, e.record().networkId()));
+            .anyMatch(e ->
+                e.record().id().equals(request.endpoint())
+                    && core.mayUse(peer, e.record().networkId()));
     return switch (request.kind()) {
       case EXPOSED -> core.mayUse(peer, request.target());
       case TUNNEL ->

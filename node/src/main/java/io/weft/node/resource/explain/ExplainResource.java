@@ -49,10 +49,9 @@ public final class ExplainResource {
     boolean ok =
         topology
             .service(to)
-            .map(
-                service ->
-                    new ServiceWalk(topology, context, checks, service, backends(service), steps)
-                        .run(from, to, tested))
+            .map(service ->
+                new ServiceWalk(topology, context, checks, service, backends(service), steps)
+                    .run(from, to, tested))
             .orElseGet(() -> new PathWalk(topology, context, checks, tested, steps).run(from, to));
     return new ExplainView(from, to, ok, steps);
   }

@@ -37,9 +37,8 @@ final class Firewall {
     return Stream.concat(
             dump.tables().stream().flatMap(table -> reachableDrops(table, place, hooks).stream()),
             dump.unreadable().stream()
-                .map(
-                    cause ->
-                        new DropRule("unreadable rules in %s (%s)".formatted(place, cause), -1)))
+                .map(cause ->
+                    new DropRule("unreadable rules in %s (%s)".formatted(place, cause), -1)))
         .limit(MAX_RULES)
         .toList();
   }
@@ -64,11 +63,10 @@ final class Firewall {
       Stream.concat(
               Stream.ofNullable(chain.dropPolicy()),
               chain.rules().stream().filter(rule -> drop.matcher(rule.text()).find()))
-          .map(
-              rule ->
-                  new DropRule(
-                      "'%s' in %s".formatted(table.describe(chain.name(), rule.text()), place),
-                      rule.packets()))
+          .map(rule ->
+              new DropRule(
+                  "'%s' in %s".formatted(table.describe(chain.name(), rule.text()), place),
+                  rule.packets()))
           .forEach(drops::add);
       for (Line rule : chain.rules()) {
         (table.isNft() ? NFT_JUMP : IPTABLES_JUMP)

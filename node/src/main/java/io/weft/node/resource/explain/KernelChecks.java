@@ -89,19 +89,16 @@ final class KernelChecks {
   /** Checks that the bridge also sends the MAC to the VXLAN device or to one of its TAP ports. */
   private static StepView bridged(Expectation fdb, FdbEntry entry, KernelState state) {
     return state.bridgeFdb().stream()
-        .filter(
-            e ->
-                e.mac().equals(entry.mac())
-                    && DeviceNames.tunnelOf(e.port()).equals(entry.device()))
+        .filter(e ->
+            e.mac().equals(entry.mac()) && DeviceNames.tunnelOf(e.port()).equals(entry.device()))
         .findFirst()
         .flatMap(e -> state.link(e.port()))
-        .map(
-            port ->
-                port.up()
-                    ? fdb.met(
-                        "%s forwards %s to %s"
-                            .formatted(port.name(), entry.mac(), IpAddress.of(entry.vtep())))
-                    : fdb.failed(port.name() + " is down", REPAIR_HINT))
+        .map(port ->
+            port.up()
+                ? fdb.met(
+                    "%s forwards %s to %s"
+                        .formatted(port.name(), entry.mac(), IpAddress.of(entry.vtep())))
+                : fdb.failed(port.name() + " is down", REPAIR_HINT))
         .orElseGet(() -> fdb.failed("no entry in the bridge", REPAIR_HINT));
   }
 
@@ -132,11 +129,10 @@ final class KernelChecks {
       Optional<String> downlink =
           host.link(DeviceNames.gateway(endpoint.id()))
               .map(LinkState::name)
-              .or(
-                  () ->
-                      namespace
-                          .call(() -> SocketChecks.sourceFor(to))
-                          .flatMap(source -> deviceTowards(host, source)));
+              .or(() ->
+                  namespace
+                      .call(() -> SocketChecks.sourceFor(to))
+                      .flatMap(source -> deviceTowards(host, source)));
       String global = to.isIpv6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward";
       for (String device : List.of(uplink.get(), downlink.orElse(uplink.get()))) {
         String setting =

@@ -33,10 +33,9 @@ final class LocalChecks {
     if (request.kind() == CheckRequest.Kind.EXPOSED) {
       String id =
           endpoints.stream()
-              .filter(
-                  e ->
-                      e.owner().runtime() == Owner.Kind.HOST
-                          && e.record().networkId().equals(request.target()))
+              .filter(e ->
+                  e.owner().runtime() == Owner.Kind.HOST
+                      && e.record().networkId().equals(request.target()))
               .map(e -> e.record().id())
               .findFirst()
               .orElse("");
@@ -106,10 +105,8 @@ final class LocalChecks {
       case FIREWALL -> {
         List<DropRule> rules =
             new ArrayList<>(
-                namespace.call(
-                    () ->
-                        Firewall.dropRules(
-                            self.name(), address.isIpv6(), Set.of("input", "output"))));
+                namespace.call(() ->
+                    Firewall.dropRules(self.name(), address.isIpv6(), Set.of("input", "output"))));
         if (self.endpoint() != null) {
           String hook = overlay == null && KernelChecks.isOwn(address) ? "input" : "forward";
           rules.addAll(Firewall.dropRules(self.host().name(), address.isIpv6(), Set.of(hook)));

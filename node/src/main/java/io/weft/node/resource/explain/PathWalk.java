@@ -74,9 +74,8 @@ final class PathWalk {
     if (client != null && sources.isEmpty() && !destinations.isEmpty()) {
       List<StepView> verdicts =
           destinations.stream()
-              .flatMap(
-                  target ->
-                      published(client, target).or(() -> fromOutside(client, target)).stream())
+              .flatMap(target ->
+                  published(client, target).or(() -> fromOutside(client, target)).stream())
               .toList();
       if (!verdicts.isEmpty()) { // no agent runs at the client, so nothing can be probed
         return resolved(to, destinations) && verdicts.stream().allMatch(this::add);
@@ -92,11 +91,10 @@ final class PathWalk {
     return probed.stream().limit(MAX_PROBED).allMatch(source -> run(from, source, to, destinations))
         && sources.stream()
             .filter(a -> a.endpoint() != null)
-            .flatMap(
-                a ->
-                    destinations.stream()
-                        .filter(b -> b.endpoint() != null)
-                        .map(b -> policy(a, new Party(b.address(isIpv6(from, to)), b.endpoint()))))
+            .flatMap(a ->
+                destinations.stream()
+                    .filter(b -> b.endpoint() != null)
+                    .map(b -> policy(a, new Party(b.address(isIpv6(from, to)), b.endpoint()))))
             .filter(step -> !step.ok())
             .allMatch(this::add);
   }
@@ -166,10 +164,9 @@ final class PathWalk {
           case 1 -> step.met(listed + details(found.getFirst()));
           default ->
               found.stream()
-                      .allMatch(
-                          t ->
-                              t.endpoint() != null
-                                  && t.networkId().equals(found.getFirst().networkId()))
+                      .allMatch(t ->
+                          t.endpoint() != null
+                              && t.networkId().equals(found.getFirst().networkId()))
                   ? step.met(found.size() + " replicas, including " + listed)
                   : step.failed(
                       found.size() + " matches, including " + listed, "use an address or ID");

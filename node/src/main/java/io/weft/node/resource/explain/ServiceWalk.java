@@ -58,16 +58,15 @@ record ServiceWalk(
     return walk.resolved(from, sources)
         && sources.stream()
             .limit(MAX_PROBED)
-            .allMatch(
-                source -> {
-                  Target client =
-                      walk.alive(source.host())
-                          ? walk.onNetwork(source, topology.networkId(service))
-                          : null;
-                  return client != null
-                      && balanced(
-                          client, ipv6 ? service.addresses().getLast() : service.address(), port);
-                });
+            .allMatch(source -> {
+              Target client =
+                  walk.alive(source.host())
+                      ? walk.onNetwork(source, topology.networkId(service))
+                      : null;
+              return client != null
+                  && balanced(
+                      client, ipv6 ? service.addresses().getLast() : service.address(), port);
+            });
   }
 
   private StepView unheld() {
@@ -93,10 +92,8 @@ record ServiceWalk(
     // The address responds to ICMP even without backends, so the first port is tested instead.
     ServicePort port =
         ports.stream()
-            .filter(
-                p ->
-                    requested.protocol() == PortRange.Protocol.ICMP
-                        || frontend(p).equals(requested))
+            .filter(p ->
+                requested.protocol() == PortRange.Protocol.ICMP || frontend(p).equals(requested))
             .findFirst()
             .orElse(null);
     if (port == null) {

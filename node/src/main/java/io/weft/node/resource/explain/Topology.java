@@ -89,10 +89,9 @@ record Topology(
   Optional<Service> service(String text) {
     Optional<IpAddress> address = address(text);
     return services.stream()
-        .filter(
-            s ->
-                isNamed(s.network(), s.name(), text)
-                    || address.filter(s.addresses()::contains).isPresent())
+        .filter(s ->
+            isNamed(s.network(), s.name(), text)
+                || address.filter(s.addresses()::contains).isPresent())
         .findFirst()
         .filter(
             _ -> targets.stream().noneMatch(t -> t.endpoint() == null && t.name().equals(text)));
@@ -202,11 +201,10 @@ record Topology(
   /** The holder of an address in a network; the empty network ID stands for the underlay. */
   Optional<Target> holder(String networkId, IpAddress address) {
     return targets.stream()
-        .filter(
-            t ->
-                t.host().present()
-                    && t.networkId().equals(networkId)
-                    && t.addresses().contains(address))
+        .filter(t ->
+            t.host().present()
+                && t.networkId().equals(networkId)
+                && t.addresses().contains(address))
         .findFirst();
   }
 
@@ -217,11 +215,9 @@ record Topology(
     return networksById.values().stream()
             .anyMatch(n -> n.kind() != NetworkKind.POOL && contains(n, address))
         && targets.stream()
-            .noneMatch(
-                t ->
-                    t.endpoint() != null
-                        && t.endpoint().allowedAddresses().stream()
-                            .anyMatch(p -> p.contains(address)));
+            .noneMatch(t ->
+                t.endpoint() != null
+                    && t.endpoint().allowedAddresses().stream().anyMatch(p -> p.contains(address)));
   }
 
   static boolean contains(Network network, IpAddress address) {

@@ -56,14 +56,13 @@ final class TunnelChecks {
 
   private List<TransitionView> transitions(Member member) {
     return calls.peers(core -> core.pathTransitions(member.id())).stream()
-        .map(
-            t ->
-                new TransitionView(
-                    CoreClient.timestamp(t.atNanos()),
-                    t.from().label(),
-                    t.to().label(),
-                    t.path(),
-                    t.reason()))
+        .map(t ->
+            new TransitionView(
+                CoreClient.timestamp(t.atNanos()),
+                t.from().label(),
+                t.to().label(),
+                t.path(),
+                t.reason()))
         .toList();
   }
 

@@ -40,9 +40,8 @@ final class ClusterFlows {
         new RpcController.Serve(
             TOPIC,
             request ->
-                Thread.startVirtualThread(
-                    () ->
-                        calls.put(new RpcController.Respond(request, serve(request.payload()))))));
+                Thread.startVirtualThread(() ->
+                    calls.put(new RpcController.Respond(request, serve(request.payload()))))));
   }
 
   private byte[] serve(byte[] request) {
@@ -100,10 +99,8 @@ final class ClusterFlows {
                 host ->
                     Map.entry(
                         host, host.id().equals(self) ? local.report(query) : fetch(host, query))))
-        .forEach(
-            report ->
-                merged.add(
-                    report.getKey().name(), report.getKey().grant().scope(), report.getValue()));
+        .forEach(report ->
+            merged.add(report.getKey().name(), report.getKey().grant().scope(), report.getValue()));
     if (query.thorough()) {
       calls.registry(registry -> departures(registry, query)).ifPresent(merged::addGap);
     }
@@ -114,15 +111,13 @@ final class ClusterFlows {
     return registry.hosts().stream()
         .filter(host -> host.state() != HostState.ACTIVE && query.concerns(host))
         .max(Comparator.comparingLong(Host::sinceMillis))
-        .filter(
-            host ->
-                query.sinceMillis() == 0
-                    || registry.timeMillis() - host.sinceMillis() <= query.sinceMillis())
-        .map(
-            host ->
-                "%s left the cluster with its flows %s ago"
-                    .formatted(
-                        host.name(), FlowHistory.age(registry.timeMillis() - host.sinceMillis())));
+        .filter(host ->
+            query.sinceMillis() == 0
+                || registry.timeMillis() - host.sinceMillis() <= query.sinceMillis())
+        .map(host ->
+            "%s left the cluster with its flows %s ago"
+                .formatted(
+                    host.name(), FlowHistory.age(registry.timeMillis() - host.sinceMillis())));
   }
 
   private WorkloadFlowsView fetch(Host host, FlowQuery query) {

@@ -80,17 +80,16 @@ final class DomainRules {
     byName.forEach(
         (name, access) -> groups.computeIfAbsent(access, _ -> new ArrayList<>()).add(name));
     List<Policy.Rule> rules = new ArrayList<>();
-    groups.forEach(
-        (access, all) -> {
-          for (List<String> names : split(all, MAX_PER_RULE)) {
-            for (List<IpPrefix> ranges : split(access.privateRanges(), MAX_PER_RULE)) {
-              split(
-                      access.ports().isEmpty() ? Set.of(LOOKUP_ONLY) : access.ports(),
-                      RegistryLimits.MAX_RULE_PORTS)
-                  .forEach(ports -> rules.add(Policy.Rule.ofDomains(names, ranges, ports)));
-            }
-          }
-        });
+    groups.forEach((access, all) -> {
+      for (List<String> names : split(all, MAX_PER_RULE)) {
+        for (List<IpPrefix> ranges : split(access.privateRanges(), MAX_PER_RULE)) {
+          split(
+                  access.ports().isEmpty() ? Set.of(LOOKUP_ONLY) : access.ports(),
+                  RegistryLimits.MAX_RULE_PORTS)
+              .forEach(ports -> rules.add(Policy.Rule.ofDomains(names, ranges, ports)));
+        }
+      }
+    });
     return rules;
   }
 

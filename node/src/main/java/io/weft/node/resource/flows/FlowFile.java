@@ -78,21 +78,19 @@ final class FlowFile {
     Map<EndpointRecord, Integer> indexes = new LinkedHashMap<>();
     List<Row> rows =
         history.passedFlows().stream()
-            .map(
-                entry ->
-                    new Row(
-                        flow(entry.seen().connection(), indexes),
-                        entry.wouldDeny(),
-                        entry.seen().millis()))
+            .map(entry ->
+                new Row(
+                    flow(entry.seen().connection(), indexes),
+                    entry.wouldDeny(),
+                    entry.seen().millis()))
             .toList();
     Content content =
         new Content(
             System.currentTimeMillis(),
             networks.stream().collect(Collectors.toMap(Network::name, Network::id)),
             indexes.keySet().stream()
-                .map(
-                    e ->
-                        List.of(e.key(), Base64.getEncoder().encodeToString(RecordCodec.encode(e))))
+                .map(e ->
+                    List.of(e.key(), Base64.getEncoder().encodeToString(RecordCodec.encode(e))))
                 .toList(),
             rows,
             history.losses().entrySet().stream()
@@ -144,23 +142,16 @@ final class FlowFile {
               .collect(Collectors.toSet());
       List<EndpointRecord> endpoints =
           content.endpoints().stream()
-              .map(
-                  pair ->
-                      RecordCodec.endpoint(
-                          pair.getFirst(), Base64.getDecoder().decode(pair.getLast())))
-              .map(
-                  parsed ->
-                      parsed instanceof Parsed.Valid<EndpointRecord>(var endpoint)
-                          ? endpoint
-                          : null)
+              .map(pair ->
+                  RecordCodec.endpoint(pair.getFirst(), Base64.getDecoder().decode(pair.getLast())))
+              .map(parsed ->
+                  parsed instanceof Parsed.Valid<EndpointRecord>(var endpoint) ? endpoint : null)
               .map(Objects::requireNonNull)
               .toList();
       content.rows().stream()
           .filter(row -> kept.contains(row.flow().network()))
-          .forEach(
-              row ->
-                  history.add(
-                      connection(row.flow(), endpoints), true, row.wouldDeny(), row.millis()));
+          .forEach(row ->
+              history.add(connection(row.flow(), endpoints), true, row.wouldDeny(), row.millis()));
       content.gaps().stream()
           .filter(
               gap -> kept.contains(gap.network()) || gap.network().equals(FlowHistory.ALL_NETWORKS))

@@ -150,11 +150,10 @@ final class FlowHistory {
             && (published.contains(shared)
                 || published.stream()
                         .map(Seen::connection)
-                        .filter(
-                            other ->
-                                other.portText().equals(flow.portText())
-                                    && other.network().equals(flow.network())
-                                    && identity(other.to()).equals(identity(flow.to())))
+                        .filter(other ->
+                            other.portText().equals(flow.portText())
+                                && other.network().equals(flow.network())
+                                && identity(other.to()).equals(identity(flow.to())))
                         .count()
                     >= MAX_CLIENTS);
     evicted(
@@ -205,13 +204,10 @@ final class FlowHistory {
   /** The flows that a suggestion needs, oldest first. */
   synchronized List<Entry> passedFlows() {
     return Stream.of(passed, published, outbound, outboundByName, answered)
-        .flatMap(
-            table ->
-                table
-                    .entries()
-                    .map(
-                        entry ->
-                            new Entry(entry.getValue(), entry.getKey().getLast().equals(true))))
+        .flatMap(table ->
+            table
+                .entries()
+                .map(entry -> new Entry(entry.getValue(), entry.getKey().getLast().equals(true))))
         .distinct()
         .sorted(Comparator.comparingLong(entry -> entry.seen().millis()))
         .toList();
@@ -248,12 +244,11 @@ final class FlowHistory {
             .collect(Collectors.toSet());
     flows
         .values()
-        .removeIf(
-            flow ->
-                flow.lookup()
-                    && flow.passed()
-                    && flow.verdict().equals(WorkloadFlowView.ALLOWED)
-                    && connected.contains(ends(flow)));
+        .removeIf(flow ->
+            flow.lookup()
+                && flow.passed()
+                && flow.verdict().equals(WorkloadFlowView.ALLOWED)
+                && connected.contains(ends(flow)));
     return new WorkloadFlowsView(List.copyOf(flows.values()), gaps(query, start, nowMillis));
   }
 
@@ -273,14 +268,13 @@ final class FlowHistory {
 
   private synchronized List<String> gaps(FlowQuery query, long startMillis, long nowMillis) {
     Map<Gap, Long> latest = new TreeMap<>();
-    losses.forEach(
-        (loss, millis) -> {
-          if (millis >= startMillis
-              && loss.gap().affects(query)
-              && (loss.network().equals(ALL_NETWORKS) || query.covers(loss.network()))) {
-            latest.merge(loss.gap(), millis, Math::max);
-          }
-        });
+    losses.forEach((loss, millis) -> {
+      if (millis >= startMillis
+          && loss.gap().affects(query)
+          && (loss.network().equals(ALL_NETWORKS) || query.covers(loss.network()))) {
+        latest.merge(loss.gap(), millis, Math::max);
+      }
+    });
     return latest.entrySet().stream()
         .map(e -> e.getKey().text + " " + age(nowMillis - e.getValue()) + " ago")
         .toList();

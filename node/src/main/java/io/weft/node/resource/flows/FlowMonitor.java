@@ -225,13 +225,12 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     if (saving.compareAndSet(false, true)) {
       CompletableFuture.delayedExecutor(
               SAVE_DELAY.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
-          .execute(
-              () -> {
-                saving.set(false);
-                if (restored) {
-                  file.save(networks, false);
-                }
-              });
+          .execute(() -> {
+            saving.set(false);
+            if (restored) {
+              file.save(networks, false);
+            }
+          });
     }
   }
 
@@ -302,19 +301,18 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
         .filter(_ -> packet.arrival() == Arrival.DIRECT)
         .ifPresent(id -> resolved.connected(id, packet, lastBatchMillis));
     remember(names, recent.nextIndex(), sample)
-        .ifPresent(
-            described -> {
-              FlowView flow = described.view();
-              recent.add(flow, described.named());
-              if (packet.denied() != null
-                  && !packet.midstream()
-                  && scans.denied(
-                      System.nanoTime(),
-                      flow.network() + " " + flow.fromIp(),
-                      flow.toIp() + " " + flow.port())) {
-                events.accept(scan(flow));
-              }
-            });
+        .ifPresent(described -> {
+          FlowView flow = described.view();
+          recent.add(flow, described.named());
+          if (packet.denied() != null
+              && !packet.midstream()
+              && scans.denied(
+                  System.nanoTime(),
+                  flow.network() + " " + flow.fromIp(),
+                  flow.toIp() + " " + flow.port())) {
+            events.accept(scan(flow));
+          }
+        });
   }
 
   private Optional<FlowNames.Described> remember(
@@ -343,10 +341,9 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
   /** Takes a snapshot for naming flows, and drops the history of removed networks. */
   private synchronized FlowNames names() {
     FlowNames names =
-        core.policies(
-            host ->
-                new FlowNames(
-                    host, departed.list(), resolved, enforcer.grants(), enforcer.addresses()));
+        core.policies(host ->
+            new FlowNames(
+                host, departed.list(), resolved, enforcer.grants(), enforcer.addresses()));
     Set<String> ids = names.registered().stream().map(Network::id).collect(Collectors.toSet());
     networks.stream()
         .filter(old -> !ids.contains(old.id()))
@@ -421,11 +418,10 @@ public final class FlowMonitor implements LookupListener, AutoCloseable {
     if (query.thorough()) {
       List<LocalEndpoint> endpoints =
           core.endpoints(EndpointQueries::localEndpoints).stream()
-              .filter(
-                  e ->
-                      query.covers(e.networkName())
-                          && e.record().gateway() == null
-                          && !e.netns().isEmpty())
+              .filter(e ->
+                  query.covers(e.networkName())
+                      && e.record().gateway() == null
+                      && !e.netns().isEmpty())
               .toList();
       int unread =
           OpenConnections.list(endpoints, names, sample -> remember(names, 0, atPort(sample)));

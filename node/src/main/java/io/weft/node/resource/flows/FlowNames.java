@@ -79,9 +79,8 @@ final class FlowNames {
     for (NetworkEndpoints network : networks) {
       network
           .known()
-          .ifPresent(
-              known ->
-                  published.put(known.name(), PublishedAccess.targets(core.registry(), known)));
+          .ifPresent(known ->
+              published.put(known.name(), PublishedAccess.targets(core.registry(), known)));
     }
   }
 
@@ -160,10 +159,9 @@ final class FlowNames {
       List<String> endpointIds, BiFunction<String, Party, Connection> flow) {
     return endpointIds.stream()
         .flatMap(id -> origins.computeIfAbsent(DeviceNames.port(id), this::origin).stream())
-        .flatMap(
-            origin ->
-                Stream.ofNullable(origin.sender())
-                    .map(sender -> flow.apply(origin.networkName(), Party.of(sender))))
+        .flatMap(origin ->
+            Stream.ofNullable(origin.sender())
+                .map(sender -> flow.apply(origin.networkName(), Party.of(sender))))
         .toList();
   }
 
@@ -230,11 +228,10 @@ final class FlowNames {
   Optional<Described> describe(long index, FlowQueue.Sample sample) {
     return origins
         .computeIfAbsent(sample.port(), this::origin)
-        .flatMap(
-            origin ->
-                sample.packet().arrival() == Arrival.DIRECT
-                    ? Optional.of(describe(index, origin, sample.packet(), sample.endpoints()))
-                    : describePublished(index, origin, sample.packet(), sample.endpoints()));
+        .flatMap(origin ->
+            sample.packet().arrival() == Arrival.DIRECT
+                ? Optional.of(describe(index, origin, sample.packet(), sample.endpoints()))
+                : describePublished(index, origin, sample.packet(), sample.endpoints()));
   }
 
   /** Describes a sample whose port is that of its receiver. */

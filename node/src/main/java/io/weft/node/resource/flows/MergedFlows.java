@@ -74,12 +74,11 @@ final class MergedFlows {
   }
 
   WorkloadFlowsView view() {
-    untrusted.forEach(
-        (key, host) -> {
-          if (!flows.containsKey(key)) {
-            gaps.add(host + ": omitted flows outside its scope that no other host reports");
-          }
-        });
+    untrusted.forEach((key, host) -> {
+      if (!flows.containsKey(key)) {
+        gaps.add(host + ": omitted flows outside its scope that no other host reports");
+      }
+    });
     return new WorkloadFlowsView(
         Stream.concat(flows.values().stream(), lookups.values().stream())
             .sorted(

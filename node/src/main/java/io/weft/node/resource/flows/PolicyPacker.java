@@ -43,20 +43,18 @@ final class PolicyPacker {
 
   /** Adds rules, or with none just the isolation. */
   void add(PolicyDirection direction, List<Policy.Rule> added) {
-    change(
-        policy -> {
-          Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
-          rules.put(
-              direction, Stream.concat(policy.rules(direction).stream(), added.stream()).toList());
-          return new Policy(policy.name(), network, policy.select(), rules, policy.kubernetes())
-              .withReject(policy.reject() || added.stream().anyMatch(Policy.Rule::hasDomains));
-        });
+    change(policy -> {
+      Map<PolicyDirection, List<Policy.Rule>> rules = new TreeMap<>(policy.directions());
+      rules.put(
+          direction, Stream.concat(policy.rules(direction).stream(), added.stream()).toList());
+      return new Policy(policy.name(), network, policy.select(), rules, policy.kubernetes())
+          .withReject(policy.reject() || added.stream().anyMatch(Policy.Rule::hasDomains));
+    });
   }
 
   void add(Assertion test) {
-    change(
-        policy ->
-            policy.withTests(Stream.concat(policy.tests().stream(), Stream.of(test)).toList()));
+    change(policy ->
+        policy.withTests(Stream.concat(policy.tests().stream(), Stream.of(test)).toList()));
   }
 
   /** Changes the last policy, or another like it if that would exceed the limits. */

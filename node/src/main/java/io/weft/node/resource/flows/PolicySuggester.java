@@ -118,13 +118,10 @@ final class PolicySuggester {
     if (!seen.isEmpty()) {
       packer.start(name("tests"), LabelSelector.ALL, false);
     }
-    seen.forEach(
-        (ends, ports) ->
-            DomainRules.split(ports, RegistryLimits.MAX_RULE_PORTS)
-                .forEach(
-                    some ->
-                        packer.add(
-                            new Assertion(ends.getFirst(), ends.getLast(), some, List.of()))));
+    seen.forEach((ends, ports) ->
+        DomainRules.split(ports, RegistryLimits.MAX_RULE_PORTS)
+            .forEach(some ->
+                packer.add(new Assertion(ends.getFirst(), ends.getLast(), some, List.of()))));
     List<Policy> policies = packer.policies();
     Set<String> others = new TreeSet<>(existing.in(network.name()).ids().toList());
     policies.forEach(policy -> others.remove(policy.id()));
@@ -155,13 +152,11 @@ final class PolicySuggester {
             .map(WorkloadFlowView::from)
             .collect(Collectors.toSet());
     return flows.stream()
-        .filter(
-            flow ->
-                isOutsideDns(flow) && flow.from().endpoint() && !resolving.contains(flow.from()))
-        .map(
-            flow ->
-                "%s queried the DNS server %s, but no name was observed; add its names yourself"
-                    .formatted(flow.from().name(), flow.to().name()))
+        .filter(flow ->
+            isOutsideDns(flow) && flow.from().endpoint() && !resolving.contains(flow.from()))
+        .map(flow ->
+            "%s queried the DNS server %s, but no name was observed; add its names yourself"
+                .formatted(flow.from().name(), flow.to().name()))
         .distinct();
   }
 
@@ -252,14 +247,12 @@ final class PolicySuggester {
   private void test(WorkloadFlowView flow) {
     if (flow.to().endpoint() || flow.to().equals(WorkloadView.HOST)) {
       end(flow.from())
-          .ifPresent(
-              from ->
-                  end(flow.to())
-                      .ifPresent(
-                          to ->
-                              seen.computeIfAbsent(
-                                      List.of(from, to), _ -> new TreeSet<>(DomainRules.PORT_ORDER))
-                                  .add(PortRange.parse(flow.port()))));
+          .ifPresent(from ->
+              end(flow.to())
+                  .ifPresent(to ->
+                      seen.computeIfAbsent(
+                              List.of(from, to), _ -> new TreeSet<>(DomainRules.PORT_ORDER))
+                          .add(PortRange.parse(flow.port()))));
     }
   }
 
@@ -346,10 +339,9 @@ final class PolicySuggester {
                     .filter(key -> !labels.containsKey(key))
                     .distinct()
                     .sorted()
-                    .map(
-                        key ->
-                            new LabelSelector.Expression(
-                                key, LabelSelector.Operator.DOES_NOT_EXIST, List.of()))
+                    .map(key ->
+                        new LabelSelector.Expression(
+                            key, LabelSelector.Operator.DOES_NOT_EXIST, List.of()))
                     .toList()));
   }
 
@@ -376,32 +368,31 @@ final class PolicySuggester {
     List<Map.Entry<PolicyDirection, Policy.Rule>> rules = new ArrayList<>();
     subject
         .ports()
-        .forEach(
-            (peers, ports) -> {
-              Set<PortRange> plain = new LinkedHashSet<>(ports);
-              PolicyPeer peer = peers.list().getFirst();
-              // Only a NetworkPolicy can exclude a label, but it cannot name ICMP or the host.
-              if ((excludes(subject.selector())
-                      || (peer instanceof PolicyPeer.Endpoints e && excludes(e.selector())))
-                  && !(peer instanceof PolicyPeer.OwnHost)) {
-                plain.retainAll(Set.of(ICMP));
-                ports.stream()
-                    .filter(port -> !port.equals(ICMP))
-                    .forEach(
-                        port -> exact.computeIfAbsent(peers, _ -> new LinkedHashSet<>()).add(port));
-              }
-              for (List<PortRange> some :
-                  plain.isEmpty()
-                      ? List.<List<PortRange>>of()
-                      : DomainRules.split(plain, RegistryLimits.MAX_RULE_PORTS)) {
-                PolicyPeer named =
-                    peer instanceof PolicyPeer.Endpoints e
-                        ? new PolicyPeer.Endpoints(withoutExclusions(e.selector(), subject), null)
-                        : peer;
-                rules.add(
-                    Map.entry(peers.direction(), new Policy.Rule(List.of(named), some, List.of())));
-              }
-            });
+        .forEach((peers, ports) -> {
+          Set<PortRange> plain = new LinkedHashSet<>(ports);
+          PolicyPeer peer = peers.list().getFirst();
+          // Only a NetworkPolicy can exclude a label, but it cannot name ICMP or the host.
+          if ((excludes(subject.selector())
+                  || (peer instanceof PolicyPeer.Endpoints e && excludes(e.selector())))
+              && !(peer instanceof PolicyPeer.OwnHost)) {
+            plain.retainAll(Set.of(ICMP));
+            ports.stream()
+                .filter(port -> !port.equals(ICMP))
+                .forEach(
+                    port -> exact.computeIfAbsent(peers, _ -> new LinkedHashSet<>()).add(port));
+          }
+          for (List<PortRange> some :
+              plain.isEmpty()
+                  ? List.<List<PortRange>>of()
+                  : DomainRules.split(plain, RegistryLimits.MAX_RULE_PORTS)) {
+            PolicyPeer named =
+                peer instanceof PolicyPeer.Endpoints e
+                    ? new PolicyPeer.Endpoints(withoutExclusions(e.selector(), subject), null)
+                    : peer;
+            rules.add(
+                Map.entry(peers.direction(), new Policy.Rule(List.of(named), some, List.of())));
+          }
+        });
     new PublishedClients(subject.published(), existing)
         .rules(notes::add)
         .forEach(rule -> rules.add(Map.entry(PolicyDirection.INGRESS, rule)));
@@ -419,14 +410,11 @@ final class PolicySuggester {
     if (!exact.isEmpty()) {
       packer.start(subject.stem(), subject.selector(), true);
     }
-    exact.forEach(
-        (peers, ports) ->
-            DomainRules.split(ports, RegistryLimits.MAX_RULE_PORTS)
-                .forEach(
-                    some ->
-                        packer.add(
-                            peers.direction(),
-                            List.of(new Policy.Rule(peers.list(), some, List.of())))));
+    exact.forEach((peers, ports) ->
+        DomainRules.split(ports, RegistryLimits.MAX_RULE_PORTS)
+            .forEach(some ->
+                packer.add(
+                    peers.direction(), List.of(new Policy.Rule(peers.list(), some, List.of())))));
   }
 
   private static boolean excludes(LabelSelector selector) {

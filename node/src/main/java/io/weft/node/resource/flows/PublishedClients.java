@@ -52,16 +52,14 @@ record PublishedClients(List<WorkloadFlowView> flows, PolicyIndex existing) {
     return flow.policies().stream()
         .flatMap(name -> existing.named(flow.network(), name).stream())
         .flatMap(policy -> policy.rules(PolicyDirection.INGRESS).stream())
-        .filter(
-            r ->
-                r.portCount() == 0 || r.ports().stream().anyMatch(p -> p.contains(port.getFirst())))
-        .flatMap(
-            rule ->
-                rule.peers().isEmpty()
-                    ? Stream.of(Policy.Rule.of(null, null, port))
-                    : rule.blocks()
-                        .filter(block -> block.except().isEmpty())
-                        .map(block -> Policy.Rule.of(null, block.cidr(), port)))
+        .filter(r ->
+            r.portCount() == 0 || r.ports().stream().anyMatch(p -> p.contains(port.getFirst())))
+        .flatMap(rule ->
+            rule.peers().isEmpty()
+                ? Stream.of(Policy.Rule.of(null, null, port))
+                : rule.blocks()
+                    .filter(block -> block.except().isEmpty())
+                    .map(block -> Policy.Rule.of(null, block.cidr(), port)))
         .toList();
   }
 

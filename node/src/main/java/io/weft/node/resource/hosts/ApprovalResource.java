@@ -69,12 +69,11 @@ public final class ApprovalResource {
 
   private ApprovalsView list(Predicate<Host> hosts) {
     return new ApprovalsView(
-        calls.endpoints(
-            core ->
-                core.registry().hosts().stream()
-                    .filter(hosts)
-                    .flatMap(host -> views(core, host))
-                    .toList()));
+        calls.endpoints(core ->
+            core.registry().hosts().stream()
+                .filter(hosts)
+                .flatMap(host -> views(core, host))
+                .toList()));
   }
 
   private static Stream<ApprovalView> views(EndpointQueries core, Host host) {

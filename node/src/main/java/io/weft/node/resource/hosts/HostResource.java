@@ -61,14 +61,13 @@ public final class HostResource {
     Host host = calls.cluster(core -> HostLookup.find(core, node));
     return calls
         .<CommandResult.Answer>ask(answer -> new HostInput.RemoveHost(host.id(), answer))
-        .thenApply(
-            answer ->
-                new RemovedView(
-                    host.id().hex(),
-                    host.name(),
-                    "removed",
-                    fenced(answer),
-                    calls.registry(RegistryView::quarantineMillis)));
+        .thenApply(answer ->
+            new RemovedView(
+                host.id().hex(),
+                host.name(),
+                "removed",
+                fenced(answer),
+                calls.registry(RegistryView::quarantineMillis)));
   }
 
   @Route(
@@ -97,10 +96,8 @@ public final class HostResource {
     Grant grant = change.apply(host.grant());
     return calls
         .<CommandResult.Answer>ask(answer -> new HostInput.SetGrant(host.id(), grant, answer))
-        .thenApply(
-            _ ->
-                new RoleView(
-                    host.id().hex(), host.name(), grant.role().label(), Grants.limits(grant)));
+        .thenApply(_ ->
+            new RoleView(host.id().hex(), host.name(), grant.role().label(), Grants.limits(grant)));
   }
 
   @Route(
@@ -111,16 +108,14 @@ public final class HostResource {
   public CompletableFuture<LeftView> leave(@Nullable LeaveRequest request) {
     boolean purging = request != null && request.purge();
     boolean refused =
-        calls.read(
-            core ->
-                core.problems().stream()
-                    .anyMatch(problem -> problem.code().equals(ExclusionController.PROBLEM)));
+        calls.read(core ->
+            core.problems().stream()
+                .anyMatch(problem -> problem.code().equals(ExclusionController.PROBLEM)));
     return calls
         .<NodeId>ask(answer -> new HostInput.Leave(purging ? purgingFirst(answer) : answer))
-        .thenCompose(
-            id ->
-                erased.thenApply(
-                    kept -> new LeftView(id.hex(), refused ? "refused" : "left", purging, kept)));
+        .thenCompose(id ->
+            erased.thenApply(
+                kept -> new LeftView(id.hex(), refused ? "refused" : "left", purging, kept)));
   }
 
   private static int fenced(CommandResult.Answer answer) {

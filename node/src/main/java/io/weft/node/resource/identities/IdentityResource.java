@@ -58,11 +58,10 @@ public record IdentityResource(CoreClient calls) {
   private IdentityView find(String name) {
     return calls
         .registry(registry -> IdentityViews.named(registry, name))
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    "there is no identity '%s'; 'weft identity ls' lists them"
-                        .formatted(InputText.excerpt(name))));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                "there is no identity '%s'; 'weft identity ls' lists them"
+                    .formatted(InputText.excerpt(name))));
   }
 }

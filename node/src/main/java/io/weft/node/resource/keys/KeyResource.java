@@ -42,12 +42,11 @@ public final class KeyResource {
       summary = "Get the rotations that revocations still need",
       description = "The leader performs them automatically.")
   public PendingRotationsView getPendingRotations() {
-    return calls.keys(
-        core -> {
-          boolean ca = core.caRotationPending();
-          return new PendingRotationsView(
-              ca, core.gossipRotationPending(), ca ? core.caRotationBlocker() : null);
-        });
+    return calls.keys(core -> {
+      boolean ca = core.caRotationPending();
+      return new PendingRotationsView(
+          ca, core.gossipRotationPending(), ca ? core.caRotationBlocker() : null);
+    });
   }
 
   @Route(
@@ -59,13 +58,12 @@ public final class KeyResource {
     return calls
         .<CommandResult.Answer>ask(answer -> new HostInput.RotateCa(next, answer))
         .thenApply(answer -> calls.registry(RegistryView::hosts))
-        .thenApply(
-            hosts ->
-                hosts.stream()
-                    .filter(host -> host.state() == HostState.ACTIVE)
-                    .map(Host::name)
-                    .sorted()
-                    .toList())
+        .thenApply(hosts ->
+            hosts.stream()
+                .filter(host -> host.state() == HostState.ACTIVE)
+                .map(Host::name)
+                .sorted()
+                .toList())
         .thenApply(names -> new CaRotationView(newestCaFingerprint(), names));
   }
 

@@ -61,9 +61,8 @@ public record EffectResource(CoreClient calls) {
     PolicyIndex policies = calls.registry(RegistryView::policyIndex);
     Surroundings cluster = calls.read(EffectResource::surroundings);
     List<WorkloadIdentity> identities =
-        calls.registry(
-            registry ->
-                registry.identities().values().stream().map(i -> i.declared(registry)).toList());
+        calls.registry(registry ->
+            registry.identities().values().stream().map(i -> i.declared(registry)).toList());
     Map<String, Resource> byId = new HashMap<>();
     Stream.<Stream<Resource>>of(
             policies.all().map(Resource.OfPolicy::new),
@@ -103,14 +102,9 @@ public record EffectResource(CoreClient calls) {
   private static EffectsView view(Effects effects) {
     return new EffectsView(
         effects.matches().stream()
-            .map(
-                m ->
-                    new EffectsView.SelectorMatch(
-                        m.resource().toString(),
-                        m.role(),
-                        m.selector(),
-                        m.endpoints(),
-                        m.partial()))
+            .map(m ->
+                new EffectsView.SelectorMatch(
+                    m.resource().toString(), m.role(), m.selector(), m.endpoints(), m.partial()))
             .toList(),
         effects.warnings());
   }

@@ -135,9 +135,8 @@ public final class ManifestResource {
   }
 
   private static Stream<Policy> policies(Stream<? extends @Nullable Resource> resources) {
-    return resources.flatMap(
-        resource ->
-            resource instanceof Resource.OfPolicy(Policy policy) ? Stream.of(policy) : Stream.of());
+    return resources.flatMap(resource ->
+        resource instanceof Resource.OfPolicy(Policy policy) ? Stream.of(policy) : Stream.of());
   }
 
   /** Null if the agent is too busy to count, which must not fail a committed write. */

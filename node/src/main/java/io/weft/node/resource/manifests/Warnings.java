@@ -75,9 +75,8 @@ record Warnings(Manifest manifest, Inventory cluster, List<Difference> differenc
       }
     }
     labelServices(optedOut)
-        .forEach(
-            id ->
-                warnings.add(id + " comes from labels, so turning label-services off removes it"));
+        .forEach(id ->
+            warnings.add(id + " comes from labels, so turning label-services off removes it"));
     warnUnpruned(owner, warnings);
     warnUnmanaged(unmanaged, warnings);
     return warnings;

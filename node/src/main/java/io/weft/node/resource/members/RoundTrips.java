@@ -36,13 +36,12 @@ final class RoundTrips {
     }
     return core.roundTrip(one, two)
         .map(found -> new RttView(oneName, twoName, found.millis(), found.measured()))
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    ("the round-trip time between %s and %s is not known yet: retry after both have responded"
-                            + " to a few UDP probes from this host (about one every %d s)")
-                        .formatted(oneName, twoName, members.size())));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                ("the round-trip time between %s and %s is not known yet: retry after both have responded"
+                        + " to a few UDP probes from this host (about one every %d s)")
+                    .formatted(oneName, twoName, members.size())));
   }
 
   private static String name(List<Member> members, NodeId id) {

@@ -49,11 +49,10 @@ public final class NetworkResource {
   public NetworkList listNetworks(@Param(name = "local", description = Param.LOCAL) boolean local) {
     FreshnessView freshness = calls.freshness(local);
     return new NetworkList(
-        calls.peers(
-            core ->
-                core.registry().networks().stream()
-                    .map(network -> view(network, core.networkMtu(network)))
-                    .toList()),
+        calls.peers(core ->
+            core.registry().networks().stream()
+                .map(network -> view(network, core.networkMtu(network)))
+                .toList()),
         freshness.stale(),
         freshness.ageSeconds());
   }
@@ -138,11 +137,8 @@ public final class NetworkResource {
   /** Waits until this host's runtimes have this network, and so all earlier ones. */
   public void awaitMirror(String name) {
     calls
-        .peers(
-            core ->
-                core.registry()
-                    .network(name)
-                    .map(network -> view(network, core.networkMtu(network))))
+        .peers(core ->
+            core.registry().network(name).map(network -> view(network, core.networkMtu(network))))
         .ifPresent(network -> mirrored(network).join());
   }
 
@@ -189,10 +185,9 @@ public final class NetworkResource {
   /** Throws if the network is in use, because endpoints keep the routes that they started with. */
   public void beforeKindChange(String name) {
     var _ =
-        calls.<List<String>>await(
-            reply ->
-                new NetworkUseController.RequireUnused(
-                    List.of(name), NetworkUseController.Purpose.KIND_CHANGE, reply));
+        calls.<List<String>>await(reply ->
+            new NetworkUseController.RequireUnused(
+                List.of(name), NetworkUseController.Purpose.KIND_CHANGE, reply));
   }
 
   /** Throws if an endpoint may have started between the first check and the change. */

@@ -169,12 +169,11 @@ record Explanations(
                 e -> e.aliases().contains(text),
                 e ->
                     services.stream()
-                        .anyMatch(
-                            s ->
-                                s.isBalanced()
-                                    && s.name().equals(text)
-                                    && s.network().equals(networkOf(e))
-                                    && s.balancing().selector().matches(e.labels())),
+                        .anyMatch(s ->
+                            s.isBalanced()
+                                && s.name().equals(text)
+                                && s.network().equals(networkOf(e))
+                                && s.balancing().selector().matches(e.labels())),
                 e ->
                     ComposeSelector.parse(text)
                         .filter(selector -> selector.matches(e.labels()))
@@ -254,31 +253,25 @@ record Explanations(
     return literal
         .filter(ip -> ip.isIpv6() == ipv6)
         .map(ip -> new Party(ip, own.orElse(null)))
-        .or(
-            () ->
-                own.filter(_ -> literal.isEmpty())
-                    .flatMap(
-                        e ->
-                            Party.of(e, ipv6)
-                                .or(() -> Optional.of(Party.of(e)).filter(_ -> other.isEmpty()))))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'" + text + "' has no address of the other end's family"));
+        .or(() ->
+            own.filter(_ -> literal.isEmpty())
+                .flatMap(e ->
+                    Party.of(e, ipv6)
+                        .or(() -> Optional.of(Party.of(e)).filter(_ -> other.isEmpty()))))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'" + text + "' has no address of the other end's family"));
   }
 
   private static PortRange port(String text, @Nullable EndpointRecord target) {
     PortRange port =
         NamedPort.parse(text)
-            .map(
-                named ->
-                    named
-                        .resolve(
-                            target == null ? Map.of() : PolicyLabels.namedPorts(target.labels()))
-                        .orElseThrow(
-                            () ->
-                                new IllegalArgumentException(
-                                    "the destination has no port " + named + "; give its number")))
+            .map(named ->
+                named
+                    .resolve(target == null ? Map.of() : PolicyLabels.namedPorts(target.labels()))
+                    .orElseThrow(() ->
+                        new IllegalArgumentException(
+                            "the destination has no port " + named + "; give its number")))
             .orElseGet(() -> PortRange.parse(text.matches("[0-9]+") ? "tcp/" + text : text));
     if (port.first() != port.last()) {
       throw new IllegalArgumentException(

@@ -31,12 +31,11 @@ public final class FailingTests {
     }
     failures.stream()
         .limit(1)
-        .map(
-            failure ->
-                Problem.warn(
-                    "policy-test-failed",
-                    InputText.escape(failure.toString()),
-                    "correct that container's labels, the policies or the test"))
+        .map(failure ->
+            Problem.warn(
+                "policy-test-failed",
+                InputText.escape(failure.toString()),
+                "correct that container's labels, the policies or the test"))
         .forEach(report);
   }
 

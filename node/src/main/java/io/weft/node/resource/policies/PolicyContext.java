@@ -42,32 +42,30 @@ public final class PolicyContext {
   /** Takes the snapshot on the control thread, and indexes it on the caller's. */
   static PolicyContext read(CoreClient calls, PolicyEnforcer enforcer) {
     return calls
-        .<Supplier<PolicyContext>>policies(
-            core -> {
-              var endpoints = core.lastKnownEndpoints();
-              List<Member> members = List.copyOf(core.members());
-              List<Network> networks = core.registry().networks();
-              List<Service> services = core.registry().services();
-              PolicyIndex policies = core.policies();
-              NodeId self = core.self().id();
-              return () ->
-                  new PolicyContext(
-                      new Placement(
-                          networks,
-                          services,
-                          members.stream()
-                              .map(
-                                  host ->
-                                      site(
-                                          host,
-                                          endpoints.getOrDefault(host.id(), List.of()),
-                                          host.id().equals(self)
-                                              ? enforcer.addresses()
-                                              : OwnAddresses.NONE))
-                              .toList()),
-                      policies,
-                      enforcer.grants());
-            })
+        .<Supplier<PolicyContext>>policies(core -> {
+          var endpoints = core.lastKnownEndpoints();
+          List<Member> members = List.copyOf(core.members());
+          List<Network> networks = core.registry().networks();
+          List<Service> services = core.registry().services();
+          PolicyIndex policies = core.policies();
+          NodeId self = core.self().id();
+          return () ->
+              new PolicyContext(
+                  new Placement(
+                      networks,
+                      services,
+                      members.stream()
+                          .map(host ->
+                              site(
+                                  host,
+                                  endpoints.getOrDefault(host.id(), List.of()),
+                                  host.id().equals(self)
+                                      ? enforcer.addresses()
+                                      : OwnAddresses.NONE))
+                          .toList()),
+                  policies,
+                  enforcer.grants());
+        })
         .get();
   }
 

@@ -169,11 +169,10 @@ public final class PolicyResource {
     return new ReachView(
         Objects.requireNonNullElse(name, in),
         (name == null ? Stream.of(in) : named.stream().map(known::networkOf).distinct().sorted())
-            .flatMap(
-                each ->
-                    new Reach(evaluator, each)
-                        .of(e -> name == null || ids.contains(e.id())).stream()
-                            .map(access -> view(each, access)))
+            .flatMap(each ->
+                new Reach(evaluator, each)
+                    .of(e -> name == null || ids.contains(e.id())).stream()
+                        .map(access -> view(each, access)))
             .toList());
   }
 

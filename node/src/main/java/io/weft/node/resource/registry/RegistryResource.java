@@ -59,10 +59,8 @@ public final class RegistryResource {
   public CompletableFuture<RegistryCopyView> getRegistrySnapshot() {
     return calls
         .<Long>ask(HostInput.Confirm::new)
-        .thenApply(
-            index ->
-                copy(
-                    calls.replica(ReplicaQueries::registryCopy), calls.identity().caFingerprint()));
+        .thenApply(index ->
+            copy(calls.replica(ReplicaQueries::registryCopy), calls.identity().caFingerprint()));
   }
 
   @Route(
@@ -86,16 +84,14 @@ public final class RegistryResource {
       throw new ApiException(ErrorKind.REFUSED, "the agent is stopping", e);
     }
     return calls
-        .read(
-            core -> {
-              // No host is behind for so long: the index is of another cluster, or nobody's.
-              boolean unknown =
-                  afterIndex > core.registryIndex()
-                      && wait.compareTo(MAX_REPLICA_LAG) >= 0
-                      && !CoreClient.freshnessOf(core).stale();
-              return changes(
-                  core, unknown ? Optional.empty() : watch.after(afterIndex), afterIndex);
-            })
+        .read(core -> {
+          // No host is behind for so long: the index is of another cluster, or nobody's.
+          boolean unknown =
+              afterIndex > core.registryIndex()
+                  && wait.compareTo(MAX_REPLICA_LAG) >= 0
+                  && !CoreClient.freshnessOf(core).stale();
+          return changes(core, unknown ? Optional.empty() : watch.after(afterIndex), afterIndex);
+        })
         .get();
   }
 
@@ -114,14 +110,13 @@ public final class RegistryResource {
       HostQueries core, Optional<List<RegistryUpdate>> updates, long afterIndex) {
     FreshnessView freshness = CoreClient.freshnessOf(core);
     List<RegistryUpdate> told =
-        updates.orElseGet(
-            () ->
-                List.of(
-                    new RegistryUpdate(
-                        core.registryIndex(),
-                        core.registry().timeMillis(),
-                        true,
-                        RegistryChange.all(core.registry()))));
+        updates.orElseGet(() ->
+            List.of(
+                new RegistryUpdate(
+                    core.registryIndex(),
+                    core.registry().timeMillis(),
+                    true,
+                    RegistryChange.all(core.registry()))));
     int mtu = core.linkMtu();
     var identities = new IdentityHashMap<RegistryChange, IdentityView>();
     for (RegistryChange change : told.stream().flatMap(u -> u.changes().stream()).toList()) {

@@ -67,25 +67,23 @@ final class RouteViews {
       if (role.defaultRoute() || role.docker()) {
         gateway
             .ips()
-            .forEach(
-                ip ->
-                    views.add(
-                        gateway.view(
-                            IpPrefix.around(IpAddress.of(ip), 0),
-                            "default",
-                            "active",
-                            null,
-                            true,
-                            null)));
+            .forEach(ip ->
+                views.add(
+                    gateway.view(
+                        IpPrefix.around(IpAddress.of(ip), 0),
+                        "default",
+                        "active",
+                        null,
+                        true,
+                        null)));
       }
       if (role.exportTable() != 0) {
         core.registry()
             .leasesOf(gateway.network().id(), gateway.host())
-            .forEach(
-                lease ->
-                    views.add(
-                        gateway.view(
-                            lease.block(), "exported", "active", null, false, role.exportTable())));
+            .forEach(lease ->
+                views.add(
+                    gateway.view(
+                        lease.block(), "exported", "active", null, false, role.exportTable())));
       }
     }
     offers.sort(Comparator.comparing(Offer::route, GatewayRole.Advertisement.BEST_FIRST));
@@ -108,20 +106,19 @@ final class RouteViews {
   private static List<Gateway> gateways(EndpointQueries core) {
     List<Gateway> gateways = new ArrayList<>();
     core.liveEndpoints()
-        .forEach(
-            (host, records) -> {
-              for (EndpointRecord record : records) {
-                // The claimed role also has the pending routes.
-                GatewayRole role =
-                    core.claimedEndpoints(host).getOrDefault(record.id(), record).gateway();
-                if (role != null) {
-                  core.registry()
-                      .networkById(record.networkId())
-                      .ifPresent(
-                          network -> gateways.add(new Gateway(network, host, record.ips(), role)));
-                }
-              }
-            });
+        .forEach((host, records) -> {
+          for (EndpointRecord record : records) {
+            // The claimed role also has the pending routes.
+            GatewayRole role =
+                core.claimedEndpoints(host).getOrDefault(record.id(), record).gateway();
+            if (role != null) {
+              core.registry()
+                  .networkById(record.networkId())
+                  .ifPresent(
+                      network -> gateways.add(new Gateway(network, host, record.ips(), role)));
+            }
+          }
+        });
     return gateways;
   }
 }

@@ -101,11 +101,9 @@ public final class DrainResource {
         core.balancedServices().stream()
             .map(service -> core.backends(service.name()))
             .filter(all -> all.stream().anyMatch(b -> ids.contains(b.endpoint().id())))
-            .filter(
-                all ->
-                    all.stream()
-                        .noneMatch(
-                            b -> b.state() == BackendState.HEALTHY && stays(b.endpoint(), ids)))
+            .filter(all ->
+                all.stream()
+                    .noneMatch(b -> b.state() == BackendState.HEALTHY && stays(b.endpoint(), ids)))
             .map(all -> all.stream().map(Backend::endpoint).filter(e -> stays(e, ids)).toList());
     List<EndpointRecord> others =
         core.liveEndpoints().values().stream()
@@ -119,10 +117,9 @@ public final class DrainResource {
     return Stream.concat(unhealthyBackends, unreadyReplicas)
         .flatMap(List::stream)
         .findFirst()
-        .map(
-            e ->
-                "nothing is drained, because the remaining replica %s is not ready; check its health, or pass --timeout 0"
-                    .formatted(e.name()));
+        .map(e ->
+            "nothing is drained, because the remaining replica %s is not ready; check its health, or pass --timeout 0"
+                .formatted(e.name()));
   }
 
   private static boolean stays(EndpointRecord endpoint, List<String> drained) {

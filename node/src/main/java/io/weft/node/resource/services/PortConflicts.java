@@ -46,9 +46,8 @@ public record PortConflicts(CoreClient calls) {
         new RpcController.Serve(
             RpcTopic.PORT_USE,
             request ->
-                Thread.startVirtualThread(
-                    () ->
-                        calls.put(new RpcController.Respond(request, serve(request.payload()))))));
+                Thread.startVirtualThread(() ->
+                    calls.put(new RpcController.Respond(request, serve(request.payload()))))));
   }
 
   /** The warnings for this host. */
@@ -63,10 +62,9 @@ public record PortConflicts(CoreClient calls) {
     for (Service service : publishing) {
       ports(service.spec())
           .filter(port -> isTaken(port, held))
-          .map(
-              port ->
-                  "service '%s' leaves %s to a container or program on this host"
-                      .formatted(service.name(), port))
+          .map(port ->
+              "service '%s' leaves %s to a container or program on this host"
+                  .formatted(service.name(), port))
           .forEach(message -> problems.add(Problem.warn("port-conflict", message, remedy)));
     }
     return problems;

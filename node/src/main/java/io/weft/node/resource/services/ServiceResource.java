@@ -127,10 +127,9 @@ public final class ServiceResource {
         calls.services(core -> change(core, find(core, name), request));
     return calls
         .submit(command)
-        .thenApply(
-            _ ->
-                calls.services(
-                    core -> backend(core, find(core, name), command.setting().endpointId())));
+        .thenApply(_ ->
+            calls.services(
+                core -> backend(core, find(core, name), command.setting().endpointId())));
   }
 
   private static ServiceCommands.SetBackend change(
@@ -175,11 +174,10 @@ public final class ServiceResource {
     return core.registry().services().stream()
         .filter(service -> service.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    "there is no service '%s'; 'weft service ls' lists them".formatted(name)));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                "there is no service '%s'; 'weft service ls' lists them".formatted(name)));
   }
 
   private static BackendView backend(ServiceQueries core, Service service, String text) {

@@ -116,25 +116,24 @@ public final class ServiceViews {
     Set<Backend> active = Set.copyOf(Rotation.active(service.balancing(), all));
     boolean counted = service.balancing().algorithm() == Frontend.Algorithm.LEAST_CONNECTIONS;
     return all.stream()
-        .map(
-            b -> {
-              List<ClientView> clients = clients(core, core.clients(b));
-              boolean drained = !clients.isEmpty() || b.state() == BackendState.DRAINED;
-              int connections =
-                  drained
-                      ? clients.stream().mapToInt(c -> c.active() + c.idle()).sum()
-                      : b.connections();
-              return new BackendView(
-                  b.endpoint().id(),
-                  b.endpoint().name(),
-                  IpAddress.of(b.endpoint().ips().getFirst()).toString(),
-                  b.host().hex(),
-                  b.state().label(),
-                  b.weight(),
-                  active.contains(b),
-                  counted || drained ? connections : null,
-                  drained ? clients : null);
-            })
+        .map(b -> {
+          List<ClientView> clients = clients(core, core.clients(b));
+          boolean drained = !clients.isEmpty() || b.state() == BackendState.DRAINED;
+          int connections =
+              drained
+                  ? clients.stream().mapToInt(c -> c.active() + c.idle()).sum()
+                  : b.connections();
+          return new BackendView(
+              b.endpoint().id(),
+              b.endpoint().name(),
+              IpAddress.of(b.endpoint().ips().getFirst()).toString(),
+              b.host().hex(),
+              b.state().label(),
+              b.weight(),
+              active.contains(b),
+              counted || drained ? connections : null,
+              drained ? clients : null);
+        })
         .sorted(Comparator.comparing(BackendView::name))
         .toList();
   }

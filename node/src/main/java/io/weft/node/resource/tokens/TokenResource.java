@@ -95,10 +95,9 @@ public final class TokenResource {
         savedId(HostFiles.JOIN_TOKEN)
             .filter(id::equals)
             .flatMap(_ -> savedId(HostFiles.WORKER_TOKEN))
-            .filter(
-                other ->
-                    calls.registry(RegistryView::tokens).stream()
-                        .anyMatch(token -> token.id().equals(other)));
+            .filter(other ->
+                calls.registry(RegistryView::tokens).stream()
+                    .anyMatch(token -> token.id().equals(other)));
     return twin.isEmpty() ? revoke(id) : revoke(twin.get()).thenCompose(_ -> revoke(id));
   }
 
@@ -110,12 +109,10 @@ public final class TokenResource {
     long end = System.nanoTime() + CA_TIMEOUT.toNanos();
     while (!calls.confirm().stale()
         && System.nanoTime() - end < 0
-        && calls.read(
-            core ->
-                core.registry().caRotation().isUnderWay()
-                    || core.registry().awaitingBan().stream()
-                        .anyMatch(host -> !host.grant().isWorker())
-                    || (core.caRotationPending() && core.caRotationBlocker() == null))) {
+        && calls.read(core ->
+            core.registry().caRotation().isUnderWay()
+                || core.registry().awaitingBan().stream().anyMatch(host -> !host.grant().isWorker())
+                || (core.caRotationPending() && core.caRotationBlocker() == null))) {
       LockSupport.parkNanos(CA_POLL.toNanos());
     }
   }

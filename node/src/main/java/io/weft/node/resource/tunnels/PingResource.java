@@ -92,11 +92,10 @@ public final class PingResource {
     return core.watchedPeers().stream()
         .filter(peer -> peer.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    "there is no tunnel to %s; run 'weft explain %s %s'"
-                        .formatted(host, core.self().name(), host)));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                "there is no tunnel to %s; run 'weft explain %s %s'"
+                    .formatted(host, core.self().name(), host)));
   }
 }

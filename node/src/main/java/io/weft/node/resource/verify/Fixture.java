@@ -106,13 +106,10 @@ final class Fixture {
 
   private void release() {
     owners.stream()
-        .map(
-            owner ->
-                bounded(
-                    calls.<Boolean>ask(
-                        reply ->
-                            new HostInput.EndpointStep(
-                                new EndpointRequest.Release(owner, false, reply)))))
+        .map(owner ->
+            bounded(
+                calls.<Boolean>ask(reply ->
+                    new HostInput.EndpointStep(new EndpointRequest.Release(owner, false, reply)))))
         .toList()
         .forEach(CompletableFuture::join);
   }

@@ -28,11 +28,10 @@ record HostSelection(Host self, List<Host> tested, List<Host> down, int clusterH
     Host self =
         registry
             .host(core.self().id())
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.REFUSED,
-                        "this host has not received the registry yet; retry shortly"));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.REFUSED,
+                    "this host has not received the registry yet; retry shortly"));
     List<Host> active =
         registry.hosts().stream().filter(h -> h.state() == HostState.ACTIVE).toList();
     if (!names.isEmpty()) {

@@ -77,14 +77,13 @@ final class Sandbox implements AutoCloseable {
   }
 
   void spawn(Job job) {
-    threads.execute(
-        () -> {
-          try {
-            job.run();
-          } catch (IOException | RejectedExecutionException e) {
-            LOG.trace("event=verify-socket-closed", e);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        job.run();
+      } catch (IOException | RejectedExecutionException e) {
+        LOG.trace("event=verify-socket-closed", e);
+      }
+    });
   }
 
   /** Interrupts the work after the timeout, which closes the socket that it waits on. */

@@ -42,16 +42,14 @@ final class TaskClient {
   /** Applies the function to all items at once. */
   static <T> Map<T, TaskResult> each(Collection<T> items, Function<T, TaskResult> work) {
     Map<T, CompletableFuture<TaskResult>> started = new LinkedHashMap<>();
-    items.forEach(
-        item ->
-            started.put(
-                item,
-                CompletableFuture.supplyAsync(() -> work.apply(item), Thread::startVirtualThread)));
+    items.forEach(item ->
+        started.put(
+            item,
+            CompletableFuture.supplyAsync(() -> work.apply(item), Thread::startVirtualThread)));
     Map<T, TaskResult> results = new LinkedHashMap<>();
-    started.forEach(
-        (item, result) ->
-            results.put(
-                item, result.exceptionally(e -> TaskResult.retry(TaskResult.causeOf(e))).join()));
+    started.forEach((item, result) ->
+        results.put(
+            item, result.exceptionally(e -> TaskResult.retry(TaskResult.causeOf(e))).join()));
     return results;
   }
 
@@ -112,9 +110,8 @@ final class TaskClient {
     }
     try {
       CompletableFuture<byte[]> response =
-          calls.ask(
-              reply ->
-                  new RpcController.Call(host.id(), TaskServer.TOPIC, Json.bytes(task), reply));
+          calls.ask(reply ->
+              new RpcController.Call(host.id(), TaskServer.TOPIC, Json.bytes(task), reply));
       return Json.answer(Fixture.bounded(response).join(), TaskResult.class);
     } catch (CompletionException | IOException e) {
       return TaskResult.retry(

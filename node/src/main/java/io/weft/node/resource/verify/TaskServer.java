@@ -115,11 +115,10 @@ final class TaskServer {
    */
   private Optional<Drop> hazardToWorkloads() {
     List<Network> guarded =
-        calls.policies(
-            core ->
-                core.registry().networks().stream()
-                    .filter(network -> !core.policies().in(network.name()).isEmpty())
-                    .toList());
+        calls.policies(core ->
+            core.registry().networks().stream()
+                .filter(network -> !core.policies().in(network.name()).isEmpty())
+                .toList());
     Map<IpPrefix, Integer> subnets = new HashMap<>();
     for (Network network : guarded) {
       subnets.put(network.subnet(), network.vni());
@@ -155,11 +154,10 @@ final class TaskServer {
       }
       Fixture fixture = new Fixture(calls, task.network(), task.name());
       fixtures.put(task.network(), fixture);
-      Thread.startVirtualThread(
-          () -> {
-            fixture.run();
-            fixtures.remove(task.network());
-          });
+      Thread.startVirtualThread(() -> {
+        fixture.run();
+        fixtures.remove(task.network());
+      });
       return fixture;
     }
   }

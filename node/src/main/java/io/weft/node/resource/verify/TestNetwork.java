@@ -93,10 +93,9 @@ final class TestNetwork {
             candidates.stream())
         .filter(subnet -> taken.stream().noneMatch(subnet::overlaps))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.REFUSED, "no /%d is free in %s".formatted(SUBNET_LENGTH, RANGES)));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.REFUSED, "no /%d is free in %s".formatted(SUBNET_LENGTH, RANGES)));
   }
 
   String create() {

@@ -33,13 +33,12 @@ final class TestServer {
     for (int port : List.of(OPEN_PORT, GUARDED_PORT)) {
       ServerSocketChannel listener = sandbox.listener().bind(new InetSocketAddress(port));
       byte[] response = response(name, port);
-      sandbox.spawn(
-          () -> {
-            while (listener.isOpen()) {
-              SocketChannel client = sandbox.adopt(listener.accept());
-              sandbox.spawn(() -> respond(client, response));
-            }
-          });
+      sandbox.spawn(() -> {
+        while (listener.isOpen()) {
+          SocketChannel client = sandbox.adopt(listener.accept());
+          sandbox.spawn(() -> respond(client, response));
+        }
+      });
     }
   }
 

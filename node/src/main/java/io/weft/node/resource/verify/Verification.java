@@ -134,13 +134,12 @@ final class Verification {
     Map<Host, TaskResult> results = TaskClient.each(hosts, host -> manage(host, Task.Kind.DETACH));
     results.merge(
         selection.self(), commit(network::remove), (first, second) -> first.ok() ? second : first);
-    results.replaceAll(
-        (_, result) ->
-            result.ok()
-                ? result
-                : TaskResult.failed(
-                    result.detail(),
-                    "the agents finish this themselves once they run and have a quorum"));
+    results.replaceAll((_, result) ->
+        result.ok()
+            ? result
+            : TaskResult.failed(
+                result.detail(),
+                "the agents finish this themselves once they run and have a quorum"));
     report("cleanup", results);
   }
 
@@ -172,12 +171,11 @@ final class Verification {
             .sorted(Comparator.comparing(VerifyCheckView::from))
             .toList());
     Map<Host, String> details = new LinkedHashMap<>();
-    results.forEach(
-        (host, result) -> {
-          if (result.ok()) {
-            details.put(host, result.detail());
-          }
-        });
+    results.forEach((host, result) -> {
+      if (result.ok()) {
+        details.put(host, result.detail());
+      }
+    });
     return details;
   }
 
@@ -258,19 +256,15 @@ final class Verification {
     return check
         .tracedPort()
         .filter(_ -> trace)
-        .map(
-            port ->
-                explain.explain(
-                    Fixture.clientOf(network.server(pair.from())), network.server(pair.to()), port))
+        .map(port ->
+            explain.explain(
+                Fixture.clientOf(network.server(pair.from())), network.server(pair.to()), port))
         .filter(path -> !path.ok())
         .map(path -> path.steps().getLast())
         .filter(step -> !step.name().equals("probe")) // only repeats the symptom
-        .map(
-            step ->
-                new TaskResult(
-                    false,
-                    "%s; %s: %s".formatted(symptom, step.name(), step.actual()),
-                    step.hint()))
+        .map(step ->
+            new TaskResult(
+                false, "%s; %s: %s".formatted(symptom, step.name(), step.actual()), step.hint()))
         .orElseGet(() -> TaskResult.failed(detail.toString(), check.hint(pair)));
   }
 

@@ -58,17 +58,15 @@ public final class VoterResource {
     }
     Long after = request.replaceAfterMillis();
     VoterPolicy policy =
-        calls.cluster(
-            core -> {
-              RegistryView registry = core.registry();
-              List<NodeId> hosts =
-                  request.hosts().stream().map(host -> HostLookup.find(core, host).id()).toList();
-              long present = registry.voterPolicy().replaceAfterMillis();
-              long byDefault =
-                  hosts.isEmpty() ? VoterPolicy.AUTOMATIC.replaceAfterMillis() : present;
-              return new VoterPolicy(
-                  count == null ? 0 : count, after == null ? byDefault : after, hosts);
-            });
+        calls.cluster(core -> {
+          RegistryView registry = core.registry();
+          List<NodeId> hosts =
+              request.hosts().stream().map(host -> HostLookup.find(core, host).id()).toList();
+          long present = registry.voterPolicy().replaceAfterMillis();
+          long byDefault = hosts.isEmpty() ? VoterPolicy.AUTOMATIC.replaceAfterMillis() : present;
+          return new VoterPolicy(
+              count == null ? 0 : count, after == null ? byDefault : after, hosts);
+        });
     return calls
         .<CommandResult.Answer>ask(answer -> new HostInput.SetVoterPolicy(policy, answer))
         .thenApply(answer -> view(policy));
@@ -78,15 +76,14 @@ public final class VoterResource {
     EngineStatus engine = registry.get();
     List<VoterView> voters = new ArrayList<>();
     core.voterRoles()
-        .forEach(
-            (id, role) -> {
-              EngineStatus.Voter known =
-                  engine.voters().stream().filter(v -> v.id().equals(id)).findFirst().orElse(null);
-              boolean linked = id.equals(options.identity().id()) || core.canReach(id);
-              String part = engine.leader().filter(id::equals).isPresent() ? "leader" : role;
-              voters.add(
-                  new VoterView(id.hex(), part, known == null ? -1 : known.matchIndex(), linked));
-            });
+        .forEach((id, role) -> {
+          EngineStatus.Voter known =
+              engine.voters().stream().filter(v -> v.id().equals(id)).findFirst().orElse(null);
+          boolean linked = id.equals(options.identity().id()) || core.canReach(id);
+          String part = engine.leader().filter(id::equals).isPresent() ? "leader" : role;
+          voters.add(
+              new VoterView(id.hex(), part, known == null ? -1 : known.matchIndex(), linked));
+        });
     String leader =
         voters.stream()
             .filter(v -> v.role().equals("leader"))

@@ -74,106 +74,94 @@ final class PipelineTest {
 
   @Test
   void everyQueryGetsOneResponseAndLeavesNothingOpen() {
-    forEachSeed(
-        () -> {
-          select(
-              network.pick(List.of(Policies.values())),
-              network.pick(List.of(Scope.EngineNames.values())));
-          List<Query> queries = Stream.generate(this::anyQuery).limit(4).toList();
-          var responses = queries.stream().map(this::send).toList();
-          network.run();
-          for (int i = 0; i < queries.size(); i++) {
-            assertThat(responses.get(i)).isCompleted();
-            assertThat(Response.read(queries.get(i), responses.get(i).join().message()))
-                .isNotNull();
-          }
-          assertThat(Stream.of(DnsStats.Result.values()).mapToLong(stats::count).sum())
-              .isEqualTo(4);
-          assertThat(network.sent).allMatch(sent -> sent.outcome().isDone());
-        });
+    forEachSeed(() -> {
+      select(
+          network.pick(List.of(Policies.values())),
+          network.pick(List.of(Scope.EngineNames.values())));
+      List<Query> queries = Stream.generate(this::anyQuery).limit(4).toList();
+      var responses = queries.stream().map(this::send).toList();
+      network.run();
+      for (int i = 0; i < queries.size(); i++) {
+        assertThat(responses.get(i)).isCompleted();
+        assertThat(Response.read(queries.get(i), responses.get(i).join().message())).isNotNull();
+      }
+      assertThat(Stream.of(DnsStats.Result.values()).mapToLong(stats::count).sum()).isEqualTo(4);
+      assertThat(network.sent).allMatch(sent -> sent.outcome().isDone());
+    });
   }
 
   @Test
   void withoutADomainRuleDockerGetsTheQueryOnceAndItsResponseIsNotDelayed() {
-    forEachSeed(
-        () -> {
-          Query query = query(network.pick(List.of("www.Site.test", "other.test")), A);
-          var sentAt = send(query).thenApply(response -> Map.entry(response, network.millis));
-          network.run();
-          assertThat(network.sent).hasSize(1);
-          Sent only = network.sent.getFirst();
-          assertThat(only.server()).isEqualTo(Upstream.ENGINE);
-          assertThat(only.query().forwarded()).isEqualTo(query.message());
-          assertThat(sentAt.join().getKey().message())
-              .isEqualTo(only.outcome().join().orFailure(query).message());
-          assertThat(sentAt.join().getValue()).isEqualTo(network.lastOutcomeMillis);
-        });
+    forEachSeed(() -> {
+      Query query = query(network.pick(List.of("www.Site.test", "other.test")), A);
+      var sentAt = send(query).thenApply(response -> Map.entry(response, network.millis));
+      network.run();
+      assertThat(network.sent).hasSize(1);
+      Sent only = network.sent.getFirst();
+      assertThat(only.server()).isEqualTo(Upstream.ENGINE);
+      assertThat(only.query().forwarded()).isEqualTo(query.message());
+      assertThat(sentAt.join().getKey().message())
+          .isEqualTo(only.outcome().join().orFailure(query).message());
+      assertThat(sentAt.join().getValue()).isEqualTo(network.lastOutcomeMillis);
+    });
   }
 
   @Test
   void aForgedAnswerNeverBecomesAGrant() {
-    forEachSeed(
-        () -> {
-          for (Policies policies : Policies.values()) {
-            select(policies, Scope.EngineNames.KNOWN);
-            var verified = verifier.verify();
-            Stream.generate(this::anyQuery)
-                .limit(3)
-                .forEach(
-                    query -> {
-                      var _ = send(query);
-                    });
-            network.run();
-            assertThat(verified).isCompleted();
-          }
-          assertThat(network.granted).noneMatch(grant -> grant.endsWith(FORGED.getHostAddress()));
-        });
+    forEachSeed(() -> {
+      for (Policies policies : Policies.values()) {
+        select(policies, Scope.EngineNames.KNOWN);
+        var verified = verifier.verify();
+        Stream.generate(this::anyQuery)
+            .limit(3)
+            .forEach(query -> {
+              var _ = send(query);
+            });
+        network.run();
+        assertThat(verified).isCompleted();
+      }
+      assertThat(network.granted).noneMatch(grant -> grant.endsWith(FORGED.getHostAddress()));
+    });
   }
 
   @Test
   void underDomainRulesOnlyAllowedNamesLeaveAndTheirAddressesOpenFirst() {
-    forEachSeed(
-        () -> {
-          select(Policies.ENFORCED, Scope.EngineNames.KNOWN);
-          Query query = anyQuery();
-          var closed =
-              send(query)
-                  .thenApply(
-                      response ->
-                          Stream.ofNullable(reread(query, response).answer())
-                              .anyMatch(
-                                  answer ->
-                                      answer.addresses().contains(GENUINE)
-                                          && network.opened.isEmpty()));
-          network.run();
-          assertThat(closed).isCompletedWithValue(false);
-          assertThat(network.sent)
-              .allMatch(
-                  sent -> RULES.allows(sent.query().hostName()) || RULES.allows(query.hostName()));
-        });
+    forEachSeed(() -> {
+      select(Policies.ENFORCED, Scope.EngineNames.KNOWN);
+      Query query = anyQuery();
+      var closed =
+          send(query)
+              .thenApply(response ->
+                  Stream.ofNullable(reread(query, response).answer())
+                      .anyMatch(answer ->
+                          answer.addresses().contains(GENUINE) && network.opened.isEmpty()));
+      network.run();
+      assertThat(closed).isCompletedWithValue(false);
+      assertThat(network.sent)
+          .allMatch(
+              sent -> RULES.allows(sent.query().hostName()) || RULES.allows(query.hostName()));
+    });
   }
 
   @Test
   void aForwardedZonesNamesReachOnlyItsServers() {
-    forEachSeed(
-        () -> {
-          select(network.pick(List.of(Policies.values())), Scope.EngineNames.KNOWN);
-          lookUp(anyQuery());
-          assertThat(network.sent)
-              .filteredOn(sent -> sent.query().hostName().endsWith(".corp.test"))
-              .allMatch(sent -> sent.server().server().getPort() == 5353);
-        });
+    forEachSeed(() -> {
+      select(network.pick(List.of(Policies.values())), Scope.EngineNames.KNOWN);
+      lookUp(anyQuery());
+      assertThat(network.sent)
+          .filteredOn(sent -> sent.query().hostName().endsWith(".corp.test"))
+          .allMatch(sent -> sent.server().server().getPort() == 5353);
+    });
   }
 
   @Test
   void theZoneDoesNotAnswerForDockerUnlessDockerWasQueried() {
-    forEachSeed(
-        () -> {
-          select(Policies.NONE, Scope.EngineNames.PARTIAL);
-          Response response = lookUp(query("db", A));
-          assertThat(response.is(DnsResponseCode.SERVFAIL))
-              .isEqualTo(network.sent.getFirst().fault() == Fault.NO_SOCKET);
-        });
+    forEachSeed(() -> {
+      select(Policies.NONE, Scope.EngineNames.PARTIAL);
+      Response response = lookUp(query("db", A));
+      assertThat(response.is(DnsResponseCode.SERVFAIL))
+          .isEqualTo(network.sent.getFirst().fault() == Fault.NO_SOCKET);
+    });
   }
 
   @Test

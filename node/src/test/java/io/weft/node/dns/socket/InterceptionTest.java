@@ -27,11 +27,10 @@ final class InterceptionTest {
     try (NetworkNamespace namespace = namespace();
         Interception interception = new Interception(namespace, 5300, 5300, false)) {
       try (var _ =
-          namespace.call(
-              () ->
-                  LinuxNftables.writeOwned(
-                      Table.inet("weft-dns-outside-5300"),
-                      table -> table.chain("taken", TableChange.INPUT, 0)))) {
+          namespace.call(() ->
+              LinuxNftables.writeOwned(
+                  Table.inet("weft-dns-outside-5300"),
+                  table -> table.chain("taken", TableChange.INPUT, 0)))) {
         var plan = new Interception.Plan(rules, List.of("eth"), List.of(), List.of());
         assertThatThrownBy(() -> interception.apply(plan)).isInstanceOf(LibcException.class);
         for (int attempt = 0; attempt < 2; attempt++) {

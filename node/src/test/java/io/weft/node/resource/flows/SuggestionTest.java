@@ -156,12 +156,11 @@ class SuggestionTest {
     for (boolean egress : List.of(false, true)) {
       PolicyIndex enforced = suggested(egress, false, PolicyIndex.EMPTY);
       PolicyIndex audited = suggested(egress, true, PolicyIndex.EMPTY);
-      expected.forEach(
-          (flow, passed) -> {
-            assertThat(flow.enforced(enforced).allowed()).as("%s", flow).isEqualTo(passed);
-            assertThat(flow.enforced(audited).allowed()).isTrue();
-            assertThat(flow.wouldDeny(audited).isEmpty()).isEqualTo(passed);
-          });
+      expected.forEach((flow, passed) -> {
+        assertThat(flow.enforced(enforced).allowed()).as("%s", flow).isEqualTo(passed);
+        assertThat(flow.enforced(audited).allowed()).isTrue();
+        assertThat(flow.wouldDeny(audited).isEmpty()).isEqualTo(passed);
+      });
     }
   }
 

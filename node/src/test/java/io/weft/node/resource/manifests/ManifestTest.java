@@ -239,9 +239,8 @@ final class ManifestTest extends ManifestRig {
             "no network 'red'",
             services(8000),
             "would also remove service s0")
-        .forEach(
-            (text, error) ->
-                assertThatThrownBy(() -> plan("default", text)).hasMessageContaining(error));
+        .forEach((text, error) ->
+            assertThatThrownBy(() -> plan("default", text)).hasMessageContaining(error));
   }
 
   @Test
@@ -415,10 +414,9 @@ final class ManifestTest extends ManifestRig {
 
   private static String services(int... hostPorts) {
     return IntStream.range(0, hostPorts.length)
-        .mapToObj(
-            i ->
-                "- {name: s%d, network: blue, select: {a: b}, ports: [80], publish: [%d]}\n"
-                    .formatted(i, hostPorts[i]))
+        .mapToObj(i ->
+            "- {name: s%d, network: blue, select: {a: b}, ports: [80], publish: [%d]}\n"
+                .formatted(i, hostPorts[i]))
         .collect(Collectors.joining("", "services:\n", ""));
   }
 }

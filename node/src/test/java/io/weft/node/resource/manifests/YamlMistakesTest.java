@@ -60,16 +60,15 @@ final class YamlMistakesTest {
   @Test
   void aPolicyTakesTheSameBooleansAsOtherFiles() {
     Map.of("True", true, "on", true, "no", false)
-        .forEach(
-            (text, audit) ->
-                assertThat(
-                        PolicyFile.read(
-                                PolicyFile.documents(POLICY + "audit: " + text).getFirst(),
-                                null,
-                                _ -> {})
-                            .getFirst()
-                            .audit())
-                    .isEqualTo(audit));
+        .forEach((text, audit) ->
+            assertThat(
+                    PolicyFile.read(
+                            PolicyFile.documents(POLICY + "audit: " + text).getFirst(),
+                            null,
+                            _ -> {})
+                        .getFirst()
+                        .audit())
+                .isEqualTo(audit));
   }
 
   @Test

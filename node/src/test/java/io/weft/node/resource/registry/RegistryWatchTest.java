@@ -68,14 +68,13 @@ final class RegistryWatchTest {
   void onlyARealChangeWakesAWaitingWatch() throws Exception {
     watch.add(reset(1));
     CompletableFuture<Void> woken =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                watch.await(1, Duration.ofMinutes(10));
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            watch.await(1, Duration.ofMinutes(10));
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     watch.add(update(2, 0));
     watch.await(1, Duration.ofMillis(50));
     assertThat(woken).isNotDone();

@@ -29,14 +29,11 @@ public final class CampaignAfterCatchUp extends ClassPatch {
                   Atomix.HOOKS,
                   "lacksForgotten",
                   MethodTypeDesc.of(ConstantDescs.CD_boolean, Atomix.CONTEXT));
-              code.ifThen(
-                  then ->
-                      then.aload(0)
-                          .invokespecial(
-                              role,
-                              "resetHeartbeatTimeout",
-                              MethodTypeDesc.of(ConstantDescs.CD_void))
-                          .return_());
+              code.ifThen(then ->
+                  then.aload(0)
+                      .invokespecial(
+                          role, "resetHeartbeatTimeout", MethodTypeDesc.of(ConstantDescs.CD_void))
+                      .return_());
             }));
   }
 }

@@ -76,11 +76,10 @@ abstract class ClassPatch implements Patch {
 
   /** Adds a method to a class that lacks it. */
   static ClassTransform adding(Hits hits, Consumer<ClassBuilder> method) {
-    return ClassTransform.endHandler(
-        builder -> {
-          hits.hit();
-          method.accept(builder);
-        });
+    return ClassTransform.endHandler(builder -> {
+      hits.hit();
+      method.accept(builder);
+    });
   }
 
   /** Matches a method by name and descriptor. */

@@ -33,18 +33,17 @@ public final class InjectRuntime implements Patch {
     }
     return classFile.transformClass(
         model,
-        ClassTransform.transformingMethodBodies(
-            (code, element) -> {
-              boolean replaced =
-                  switch (element) {
-                    case InvokeInstruction call -> replaceCall(code, call);
-                    case NewObjectInstruction made -> replaceNew(code, made);
-                    default -> false;
-                  };
-              if (!replaced) {
-                code.with(element);
-              }
-            }));
+        ClassTransform.transformingMethodBodies((code, element) -> {
+          boolean replaced =
+              switch (element) {
+                case InvokeInstruction call -> replaceCall(code, call);
+                case NewObjectInstruction made -> replaceNew(code, made);
+                default -> false;
+              };
+          if (!replaced) {
+            code.with(element);
+          }
+        }));
   }
 
   private static boolean replaceCall(CodeBuilder code, InvokeInstruction call) {

@@ -121,27 +121,25 @@ public final class EntryLog implements AutoCloseable {
   /** Returns the new entry's index. */
   public long append(long term, byte[] content) throws IOException {
     Entry entry = new Entry(lastIndex() + 1, term, content);
-    guarded(
-        () -> {
-          if (last().end() >= segmentBytes) {
-            last().sync();
-            segments.add(Segment.create(disk, entry.index(), last().lastTerm()));
-            syncedIndex = lastIndex();
-          }
-          last().append(entry, syncedIndex);
-        });
+    guarded(() -> {
+      if (last().end() >= segmentBytes) {
+        last().sync();
+        segments.add(Segment.create(disk, entry.index(), last().lastTerm()));
+        syncedIndex = lastIndex();
+      }
+      last().append(entry, syncedIndex);
+    });
     return entry.index();
   }
 
   /** Makes all appends durable. */
   public void sync() throws IOException {
     if (syncedIndex < lastIndex()) {
-      guarded(
-          () -> {
-            last().sync();
-            syncedIndex = lastIndex();
-            mark.raise(syncedIndex);
-          });
+      guarded(() -> {
+        last().sync();
+        syncedIndex = lastIndex();
+        mark.raise(syncedIndex);
+      });
     }
   }
 
@@ -153,28 +151,26 @@ public final class EntryLog implements AutoCloseable {
     if (index >= lastIndex()) {
       return;
     }
-    guarded(
-        () -> {
-          mark.lower(index);
-          while (last().first > index && segments.size() > 1) {
-            drop(segments.size() - 1);
-          }
-          last().truncate(index);
-          syncedIndex = lastIndex();
-        });
+    guarded(() -> {
+      mark.lower(index);
+      while (last().first > index && segments.size() > 1) {
+        drop(segments.size() - 1);
+      }
+      last().truncate(index);
+      syncedIndex = lastIndex();
+    });
   }
 
   /** Removes all entries, and continues after a snapshot's last one. */
   void beginAfter(long index, long term) throws IOException {
-    guarded(
-        () -> {
-          mark.lower(0);
-          while (!segments.isEmpty()) {
-            drop(segments.size() - 1);
-          }
-          segments.add(Segment.create(disk, index + 1, term));
-          syncedIndex = index;
-        });
+    guarded(() -> {
+      mark.lower(0);
+      while (!segments.isEmpty()) {
+        drop(segments.size() - 1);
+      }
+      segments.add(Segment.create(disk, index + 1, term));
+      syncedIndex = index;
+    });
   }
 
   /** The base index after compacting up to this entry. */

@@ -81,10 +81,8 @@ class LinkageTest {
                 .anyMatch(
                     f -> f.fieldName().equals(member.name()) && f.fieldType().equals(member.type()))
             : type.methods().stream()
-                .anyMatch(
-                    m ->
-                        m.methodName().equals(member.name())
-                            && m.methodType().equals(member.type()));
+                .anyMatch(m ->
+                    m.methodName().equals(member.name()) && m.methodType().equals(member.type()));
     return own
         || type.superclass().map(ClassEntry::asInternalName).filter(s -> has(s, member)).isPresent()
         || type.interfaces().stream().anyMatch(i -> has(i.asInternalName(), member));

@@ -24,15 +24,14 @@ public final class ManyCommandsAtOnce implements Callable<String> {
       int before = a.disk.syncs();
       List<CompletableFuture<?>> answers =
           IntStream.rangeClosed(1, COMMANDS)
-              .<CompletableFuture<?>>mapToObj(
-                  number ->
-                      a.begin(
-                          "Command",
-                          CommandRequest.builder()
-                              .withSession(session)
-                              .withSequence(number)
-                              .withOperation(TestCodec.set("value " + number))
-                              .build()))
+              .<CompletableFuture<?>>mapToObj(number ->
+                  a.begin(
+                      "Command",
+                      CommandRequest.builder()
+                          .withSession(session)
+                          .withSequence(number)
+                          .withOperation(TestCodec.set("value " + number))
+                          .build()))
               .toList();
       a.runtime.runUntil(() -> answers.stream().allMatch(CompletableFuture::isDone), 2_000);
       for (CompletableFuture<?> answer : answers) {

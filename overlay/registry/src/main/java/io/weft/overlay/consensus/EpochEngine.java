@@ -213,10 +213,9 @@ public final class EpochEngine implements ConsensusEngine {
             status.term(),
             status.leader(),
             status.voters().stream()
-                .map(
-                    v ->
-                        new EngineStatus.Voter(
-                            v.id(), withOffset(epoch, v.matchIndex()), v.reachable()))
+                .map(v ->
+                    new EngineStatus.Voter(
+                        v.id(), withOffset(epoch, v.matchIndex()), v.reachable()))
                 .toList(),
             withOffset(epoch, status.commitIndex()));
   }

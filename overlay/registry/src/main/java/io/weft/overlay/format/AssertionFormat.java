@@ -46,10 +46,9 @@ final class AssertionFormat {
         .entries()
         .forEach(label -> labels.put(label.key(), Fields.text(label.value())));
     return Assertion.endOf(labels)
-        .orElseThrow(
-            () ->
-                new InputException(
-                    node.line(), "a test's labels cannot contain a comma; use other labels"));
+        .orElseThrow(() ->
+            new InputException(
+                node.line(), "a test's labels cannot contain a comma; use other labels"));
   }
 
   static String write(Assertion test) {

@@ -71,14 +71,11 @@ public final class Manifest {
   public boolean read(String file, String text) {
     List<YamlNode> documents = PolicyFile.documents(text);
     InputException.checkAll(documents, document -> readDocument(file, document));
-    documents.forEach(
-        document ->
-            document
-                .curlyQuoted()
-                .forEach(
-                    value ->
-                        warnings.add(
-                            file + ":" + value.line() + ": " + value.curlyQuoteWarning())));
+    documents.forEach(document ->
+        document
+            .curlyQuoted()
+            .forEach(value ->
+                warnings.add(file + ":" + value.line() + ": " + value.curlyQuoteWarning())));
     return !documents.isEmpty();
   }
 
@@ -360,10 +357,9 @@ public final class Manifest {
         text ->
             parser
                 .apply(text)
-                .orElseThrow(
-                    () ->
-                        new IllegalArgumentException(
-                            "%s must be %s, not '%s'".formatted(key, expected, text))));
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        "%s must be %s, not '%s'".formatted(key, expected, text))));
   }
 
   private static <T> Optional<T> value(Fields fields, String key, Function<String, T> parser) {

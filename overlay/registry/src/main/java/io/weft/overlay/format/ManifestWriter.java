@@ -100,17 +100,16 @@ public final class ManifestWriter {
     if (spec != null) {
       put("select", spec.selector().labels());
       ServiceOptions.format(spec)
-          .forEach(
-              (key, value) ->
-                  put(
-                      key,
-                      switch (key) {
-                        case "ports", "publish" -> ServiceOptions.items(value);
-                        case "preserve-client" -> spec.preserveClient();
-                        case "max-connections" -> spec.maxConnections();
-                        case "max-fails" -> spec.health().maxFails();
-                        default -> value;
-                      }));
+          .forEach((key, value) ->
+              put(
+                  key,
+                  switch (key) {
+                    case "ports", "publish" -> ServiceOptions.items(value);
+                    case "preserve-client" -> spec.preserveClient();
+                    case "max-connections" -> spec.maxConnections();
+                    case "max-fails" -> spec.health().maxFails();
+                    default -> value;
+                  }));
     }
   }
 

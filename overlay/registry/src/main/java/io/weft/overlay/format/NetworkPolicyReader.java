@@ -205,11 +205,10 @@ public final class NetworkPolicyReader {
     SortedMap<String, String> labels = new TreeMap<>();
     selector
         .get("matchLabels")
-        .ifPresent(
-            given ->
-                new Fields(given, "matchLabels")
-                    .entries()
-                    .forEach(label -> labels.put(label.key(), Fields.text(label.value()))));
+        .ifPresent(given ->
+            new Fields(given, "matchLabels")
+                .entries()
+                .forEach(label -> labels.put(label.key(), Fields.text(label.value()))));
     return new LabelSelector(
         labels, selector.list("matchExpressions", NetworkPolicyReader::expression));
   }

@@ -41,13 +41,12 @@ public final class NetworkPolicyWriter {
                     .map(d -> d == PolicyDirection.INGRESS ? "Ingress" : "Egress")));
     policy
         .directions()
-        .forEach(
-            (direction, rules) -> {
-              if (!rules.isEmpty()) {
-                lines.add("  " + direction + ":");
-              }
-              rules.forEach(rule -> addRule(lines, direction, rule));
-            });
+        .forEach((direction, rules) -> {
+          if (!rules.isEmpty()) {
+            lines.add("  " + direction + ":");
+          }
+          rules.forEach(rule -> addRule(lines, direction, rule));
+        });
     return String.join("\n", lines) + "\n";
   }
 

@@ -230,11 +230,10 @@ public final class PolicyFile {
             ? list.items()
             : List.of(peers.value());
     return named.stream()
-        .map(
-            one ->
-                one instanceof Scalar word && word.text().equals("host")
-                    ? Policy.Rule.ofHost(ports)
-                    : Policy.Rule.of(selector(peers.key(), one), null, ports))
+        .map(one ->
+            one instanceof Scalar word && word.text().equals("host")
+                ? Policy.Rule.ofHost(ports)
+                : Policy.Rule.of(selector(peers.key(), one), null, ports))
         .toList();
   }
 

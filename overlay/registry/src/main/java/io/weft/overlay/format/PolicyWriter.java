@@ -53,13 +53,11 @@ public final class PolicyWriter {
     }
     policy
         .directions()
-        .forEach(
-            (direction, rules) -> {
-              boolean ingress = direction == PolicyDirection.INGRESS;
-              List<String> items =
-                  rules.stream().map(r -> rule(r, ingress ? "from" : "to")).toList();
-              addItems(lines, ingress ? "allow" : "egress", items, listed);
-            });
+        .forEach((direction, rules) -> {
+          boolean ingress = direction == PolicyDirection.INGRESS;
+          List<String> items = rules.stream().map(r -> rule(r, ingress ? "from" : "to")).toList();
+          addItems(lines, ingress ? "allow" : "egress", items, listed);
+        });
     if (!policy.tests().isEmpty()) {
       addItems(
           lines, "tests", policy.tests().stream().map(AssertionFormat::write).toList(), listed);

@@ -158,13 +158,11 @@ public final class ServiceOptions {
       Function<String, Optional<T>> parser,
       String expected) {
     return Optional.ofNullable(options.get(key))
-        .map(
-            text ->
-                parser
-                    .apply(text)
-                    .orElseThrow(
-                        () ->
-                            new IllegalArgumentException(
-                                "%s must be %s, not '%s'".formatted(key, expected, text))));
+        .map(text ->
+            parser
+                .apply(text)
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        "%s must be %s, not '%s'".formatted(key, expected, text))));
   }
 }

@@ -47,11 +47,9 @@ public final class BitRate {
   /** As {@link #read}, but throws an {@link IllegalArgumentException} that names the setting. */
   public static long parse(String setting, String text) {
     return read(text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s must be %s, not '%s'"
-                        .formatted(setting, EXPECTED, InputText.excerpt(text))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s must be %s, not '%s'".formatted(setting, EXPECTED, InputText.excerpt(text))));
   }
 
   public static boolean isValid(double bits) {

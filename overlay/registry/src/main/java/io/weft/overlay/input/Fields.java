@@ -107,11 +107,10 @@ public final class Fields {
     return node instanceof YamlNode.Nothing
         ? ""
         : node.literal()
-            .orElseThrow(
-                () ->
-                    new InputException(
-                        node.line(),
-                        "expected a single value, not a list or mapping" + singleValueHint(node)));
+            .orElseThrow(() ->
+                new InputException(
+                    node.line(),
+                    "expected a single value, not a list or mapping" + singleValueHint(node)));
   }
 
   public <T> List<T> list(String key, Function<YamlNode, T> item) {

@@ -29,11 +29,10 @@ public sealed interface YamlNode {
       case Sequence list -> list.items().stream().flatMap(YamlNode::curlyQuoted);
       case Mapping mapping ->
           mapping.entries().stream()
-              .flatMap(
-                  entry ->
-                      Stream.concat(
-                          new Scalar(entry.line(), entry.key()).curlyQuoted(),
-                          entry.value().curlyQuoted()));
+              .flatMap(entry ->
+                  Stream.concat(
+                      new Scalar(entry.line(), entry.key()).curlyQuoted(),
+                      entry.value().curlyQuoted()));
     };
   }
 

@@ -40,11 +40,10 @@ public final class SpareRanges {
         .flatMap(block -> unused(block, taken))
         .max(bySize)
         .filter(_ -> free > 0)
-        .flatMap(
-            range ->
-                capacity(subnet, range) > Math.ceilDiv(free, 2)
-                    ? halves(range).max(bySize)
-                    : Optional.of(range));
+        .flatMap(range ->
+            capacity(subnet, range) > Math.ceilDiv(free, 2)
+                ? halves(range).max(bySize)
+                : Optional.of(range));
   }
 
   /** How many addresses of these blocks can still be assigned. */

@@ -47,10 +47,9 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
       return Stream.of(values())
           .filter(operator -> operator.text.equals(text))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new IllegalArgumentException(
-                      "'" + text + "' is not an operator: use In, NotIn, Exists or DoesNotExist"));
+          .orElseThrow(() ->
+              new IllegalArgumentException(
+                  "'" + text + "' is not an operator: use In, NotIn, Exists or DoesNotExist"));
     }
 
     @Override
@@ -109,9 +108,8 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
 
   /** Like {@link #matches(Map)}, for the labels of {@link PolicyLabels#inNetwork}. */
   public boolean matchesIn(String network, Map<String, String> of) {
-    return matches(
-        key ->
-            key.equals(PolicyLabels.NAMESPACE_NAME) ? of.getOrDefault(key, network) : of.get(key));
+    return matches(key ->
+        key.equals(PolicyLabels.NAMESPACE_NAME) ? of.getOrDefault(key, network) : of.get(key));
   }
 
   private boolean matches(Function<String, @Nullable String> values) {
@@ -141,13 +139,12 @@ public record LabelSelector(SortedMap<String, String> labels, List<Expression> e
   public NetworkPolicy.Labels encode() {
     NetworkPolicy.Labels.Builder proto = NetworkPolicy.Labels.newBuilder();
     labels.forEach((key, value) -> proto.addLabelsBuilder().setKey(key).setValue(value));
-    expressions.forEach(
-        e ->
-            proto
-                .addExpressionsBuilder()
-                .setKey(e.key())
-                .setOperator(e.operator().toString())
-                .addAllValues(e.values()));
+    expressions.forEach(e ->
+        proto
+            .addExpressionsBuilder()
+            .setKey(e.key())
+            .setOperator(e.operator().toString())
+            .addAllValues(e.values()));
     return proto.build();
   }
 }

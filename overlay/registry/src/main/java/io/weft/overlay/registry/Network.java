@@ -255,10 +255,9 @@ public record Network(
   /** Pairs each address with the prefix length of its subnet. */
   public List<IpPrefix> interfaceAddresses(List<InetAddress> ips) {
     return ips.stream()
-        .map(
-            ip ->
-                new IpPrefix(
-                    ip, (IpAddress.of(ip).isIpv6() && subnet6 != null ? subnet6 : subnet).length()))
+        .map(ip ->
+            new IpPrefix(
+                ip, (IpAddress.of(ip).isIpv6() && subnet6 != null ? subnet6 : subnet).length()))
         .toList();
   }
 

@@ -99,12 +99,11 @@ public final class NetworkPolicies {
     Set<String> found =
         new TreeSet<>(labels.containsKey(PolicyLabels.UNKNOWN) ? groups.keySet() : Set.of());
     PolicyLabels.withImage(labels)
-        .ifPresent(
-            all -> {
-              found.addAll(groupsOf(all));
-              found.addAll(
-                  groupsOf(Maps.filterKeys(labels, key -> !key.startsWith(PolicyLabels.IMAGE))));
-            });
+        .ifPresent(all -> {
+          found.addAll(groupsOf(all));
+          found.addAll(
+              groupsOf(Maps.filterKeys(labels, key -> !key.startsWith(PolicyLabels.IMAGE))));
+        });
     if (!found.isEmpty()) {
       groupsOf(labels).forEach(found::remove);
     }

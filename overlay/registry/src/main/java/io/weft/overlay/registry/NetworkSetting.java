@@ -80,10 +80,9 @@ public record NetworkSetting<T>(
   public T parse(String text) {
     return parser
         .apply(text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s must be %s, not '%s'".formatted(name, expected, InputText.excerpt(text))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "%s must be %s, not '%s'".formatted(name, expected, InputText.excerpt(text))));
   }
 
   /** A value of this setting as {@link #parse} reads it. */

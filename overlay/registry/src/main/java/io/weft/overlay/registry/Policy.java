@@ -62,9 +62,8 @@ public record Policy(
     }
     SortedMap<PolicyDirection, List<Rule>> copy = new TreeMap<>();
     directions.forEach((direction, rules) -> copy.put(direction, List.copyOf(rules)));
-    copy.forEach(
-        (direction, rules) ->
-            rules.forEach(rule -> requireExpressible(rule, direction, kubernetes)));
+    copy.forEach((direction, rules) ->
+        rules.forEach(rule -> requireExpressible(rule, direction, kubernetes)));
     directions = Collections.unmodifiableMap(copy);
   }
 
@@ -296,19 +295,17 @@ public record Policy(
     /** The peers that are endpoints. */
     public Stream<LabelSelector> selectors() {
       return peers.stream()
-          .flatMap(
-              peer ->
-                  peer instanceof PolicyPeer.Endpoints e ? Stream.of(e.selector()) : Stream.of());
+          .flatMap(peer ->
+              peer instanceof PolicyPeer.Endpoints e ? Stream.of(e.selector()) : Stream.of());
     }
 
     /** The peers that are addresses. */
     public Stream<IpBlock> blocks() {
       return peers.stream()
-          .flatMap(
-              peer ->
-                  peer instanceof PolicyPeer.Addresses a
-                      ? Stream.of(a.block().closingLinkLocal())
-                      : Stream.of());
+          .flatMap(peer ->
+              peer instanceof PolicyPeer.Addresses a
+                  ? Stream.of(a.block().closingLinkLocal())
+                  : Stream.of());
     }
 
     /** The peers that are names. */

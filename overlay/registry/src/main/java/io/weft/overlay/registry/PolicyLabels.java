@@ -29,12 +29,11 @@ public final class PolicyLabels {
   /** The labels together with the image's; empty if there are none of those. */
   public static Optional<SortedMap<String, String>> withImage(Map<String, String> labels) {
     SortedMap<String, String> all = new TreeMap<>();
-    labels.forEach(
-        (key, value) -> {
-          if (key.startsWith(IMAGE)) {
-            all.put(key.substring(IMAGE.length()), value);
-          }
-        });
+    labels.forEach((key, value) -> {
+      if (key.startsWith(IMAGE)) {
+        all.put(key.substring(IMAGE.length()), value);
+      }
+    });
     if (all.isEmpty()) {
       return Optional.empty();
     }
@@ -57,15 +56,14 @@ public final class PolicyLabels {
     SortedMap<String, PortRange> ports = new TreeMap<>();
     labels
         .subMap(PORT, PORT + Character.MAX_VALUE)
-        .forEach(
-            (key, value) -> {
-              String name = key.substring(PORT.length());
-              try {
-                ports.put(name, port(name, value));
-              } catch (IllegalArgumentException _) {
-                // An image may carry any label. A port that is not defined allows nothing.
-              }
-            });
+        .forEach((key, value) -> {
+          String name = key.substring(PORT.length());
+          try {
+            ports.put(name, port(name, value));
+          } catch (IllegalArgumentException _) {
+            // An image may carry any label. A port that is not defined allows nothing.
+          }
+        });
     return Collections.unmodifiableSortedMap(ports);
   }
 

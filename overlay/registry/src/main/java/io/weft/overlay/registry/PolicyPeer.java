@@ -23,20 +23,16 @@ public sealed interface PolicyPeer {
       List<LabelSelector.Expression> all = new ArrayList<>(own.expressions());
       namespaces
           .labels()
-          .forEach(
-              (key, value) ->
-                  all.add(
-                      new LabelSelector.Expression(
-                          PolicyLabels.NAMESPACE + key,
-                          LabelSelector.Operator.IN,
-                          List.of(value))));
+          .forEach((key, value) ->
+              all.add(
+                  new LabelSelector.Expression(
+                      PolicyLabels.NAMESPACE + key, LabelSelector.Operator.IN, List.of(value))));
       namespaces
           .expressions()
-          .forEach(
-              e ->
-                  all.add(
-                      new LabelSelector.Expression(
-                          PolicyLabels.NAMESPACE + e.key(), e.operator(), e.values())));
+          .forEach(e ->
+              all.add(
+                  new LabelSelector.Expression(
+                      PolicyLabels.NAMESPACE + e.key(), e.operator(), e.values())));
       return new LabelSelector(own.labels(), all);
     }
 

@@ -64,13 +64,10 @@ record SelectorTree(
     return selector.expressions().stream()
         .filter(e -> e.operator() == LabelSelector.Operator.IN)
         .min(Comparator.comparingInt(e -> e.values().size()))
-        .map(
-            e ->
-                e.values().stream()
-                    .map(
-                        value ->
-                            Stream.concat(stem.stream(), terms(Map.of(e.key(), value))).toList())
-                    .toList())
+        .map(e ->
+            e.values().stream()
+                .map(value -> Stream.concat(stem.stream(), terms(Map.of(e.key(), value))).toList())
+                .toList())
         .orElse(List.of(stem));
   }
 

@@ -57,11 +57,10 @@ public record Service(
     return services.stream()
         .filter(service -> service.isBalanced() && service.network().equals(network.name()))
         .flatMap(service -> service.addresses().stream())
-        .map(
-            ip ->
-                network.splitsBlocks(ip.isIpv6())
-                    ? new IpPrefix(ip, ip.bits())
-                    : network.leasedWith(ip))
+        .map(ip ->
+            network.splitsBlocks(ip.isIpv6())
+                ? new IpPrefix(ip, ip.bits())
+                : network.leasedWith(ip))
         .distinct()
         .toList();
   }

@@ -86,11 +86,10 @@ public record ServiceSpec(
     return Stream.of(Algorithm.values())
         .filter(a -> a.label().equals(label))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not an algorithm: use round-robin, source-hash or least-connections"
-                        .formatted(label)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'%s' is not an algorithm: use round-robin, source-hash or least-connections"
+                    .formatted(label)));
   }
 
   /** The backends' ports of one protocol. */

@@ -148,15 +148,13 @@ public record WorkloadIdentity(
   public WorkloadIdentity declared(RegistryView registry) {
     List<String> current =
         hosts.stream()
-            .filter(
-                host ->
-                    Optional.ofNullable(pins.get(host))
-                        .flatMap(registry::host)
-                        .filter(
-                            pinned ->
-                                pinned.state() != HostState.ACTIVE
-                                    && !pinned.isOut(registry.featureLevel()))
-                        .isEmpty())
+            .filter(host ->
+                Optional.ofNullable(pins.get(host))
+                    .flatMap(registry::host)
+                    .filter(pinned ->
+                        pinned.state() != HostState.ACTIVE
+                            && !pinned.isOut(registry.featureLevel()))
+                    .isEmpty())
             .toList();
     return new WorkloadIdentity(name, network, selector, current, lifetimeMillis, files);
   }
@@ -177,10 +175,8 @@ public record WorkloadIdentity(
   public WorkloadIdentity withoutDeparted(RegistryView registry) {
     List<String> current =
         hosts.stream()
-            .filter(
-                host ->
-                    host.equals(ADMINS)
-                        || (pins.containsKey(host) && registry.active(pins.get(host))))
+            .filter(host ->
+                host.equals(ADMINS) || (pins.containsKey(host) && registry.active(pins.get(host))))
             .toList();
     return new WorkloadIdentity(name, network, selector, current, lifetimeMillis, files);
   }

@@ -68,10 +68,9 @@ class RegistryPropertyTest {
             new LeaseBlock(
                 networks.next(s), Commands.host(hosts.next(s)), List.of(), flags.next(s));
     Gen<RegistryCommand> creates =
-        networks.map(
-            n ->
-                new CreateNetwork(
-                    n, null, n.equals("c") ? Commands.block("fd00:9::/64") : null, 0, 0, 18));
+        networks.map(n ->
+            new CreateNetwork(
+                n, null, n.equals("c") ? Commands.block("fd00:9::/64") : null, 0, 0, 18));
     Gen<RegistryCommand> reserving =
         Gen.of(
             new CreateNetwork("b", Commands.block("10.99.0.0/16"), null, 0, 0, 18)
@@ -212,9 +211,8 @@ class RegistryPropertyTest {
       }
       after
           .accepted()
-          .forEach(
-              (epoch, print) ->
-                  assertThat(everGiven.merge(epoch, print, (old, now) -> old)).isEqualTo(print));
+          .forEach((epoch, print) ->
+              assertThat(everGiven.merge(epoch, print, (old, now) -> old)).isEqualTo(print));
       commands.state = RegistryState.restore(commands.state.snapshot());
       assertThat(commands.state.gossipEpochs()).isEqualTo(after);
     }
@@ -343,11 +341,10 @@ class RegistryPropertyTest {
           }
         }
       }
-      past.replaceAll(
-          (block, p) ->
-              !inUse.contains(block) && p.notBeforeMillis() == Long.MAX_VALUE
-                  ? new Past(p.lease(), now + Commands.QUARANTINE_MILLIS)
-                  : p);
+      past.replaceAll((block, p) ->
+          !inUse.contains(block) && p.notBeforeMillis() == Long.MAX_VALUE
+              ? new Past(p.lease(), now + Commands.QUARANTINE_MILLIS)
+              : p);
     }
   }
 

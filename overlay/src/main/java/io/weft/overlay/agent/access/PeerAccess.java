@@ -127,9 +127,8 @@ public final class PeerAccess implements Controller {
         || (view.active(peer)
             && view.isWorker(peer)
             && view.networkById(networkId)
-                .filter(
-                    network ->
-                        view.host(peer).orElseThrow().grant().scope().allowsNetwork(network.name()))
+                .filter(network ->
+                    view.host(peer).orElseThrow().grant().scope().allowsNetwork(network.name()))
                 .isPresent());
   }
 

@@ -86,15 +86,14 @@ public final class LoadController implements Controller {
   /** While the host is starved, replaces the remedies that would blame the network. */
   public static void blameStarvation(List<Problem> problems) {
     if (problems.stream().anyMatch(problem -> problem.code().equals(STARVED))) {
-      problems.replaceAll(
-          problem ->
-              SYMPTOMS.contains(problem.code())
-                  ? new Problem(
-                      problem.severity(),
-                      problem.code(),
-                      problem.message(),
-                      "this host is short of CPU time, which is the likely cause; fix that first")
-                  : problem);
+      problems.replaceAll(problem ->
+          SYMPTOMS.contains(problem.code())
+              ? new Problem(
+                  problem.severity(),
+                  problem.code(),
+                  problem.message(),
+                  "this host is short of CPU time, which is the likely cause; fix that first")
+              : problem);
     }
   }
 

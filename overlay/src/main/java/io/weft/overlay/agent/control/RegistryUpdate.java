@@ -23,11 +23,10 @@ public record RegistryUpdate(
   public boolean hasDepartures() {
     return reset
         || changes.stream()
-            .anyMatch(
-                change ->
-                    change instanceof RegistryChange.HostGone
-                        || (change instanceof RegistryChange.HostIs(var host)
-                            && host.state() != HostState.ACTIVE));
+            .anyMatch(change ->
+                change instanceof RegistryChange.HostGone
+                    || (change instanceof RegistryChange.HostIs(var host)
+                        && host.state() != HostState.ACTIVE));
   }
 
   /** Whether the update is a reset, or changes anything other than host entries. */

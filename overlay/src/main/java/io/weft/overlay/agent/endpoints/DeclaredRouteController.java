@@ -116,12 +116,11 @@ public final class DeclaredRouteController implements Controller {
 
   @Override
   public void problems(Consumer<Problem> report) {
-    gateways.forEachFailure(
-        (network, cause) ->
-            report.accept(
-                Problem.warn(
-                    "route-not-advertised",
-                    "this host cannot advertise its routes of network '" + network + "': " + cause,
-                    "remove the cause; the agent keeps retrying")));
+    gateways.forEachFailure((network, cause) ->
+        report.accept(
+            Problem.warn(
+                "route-not-advertised",
+                "this host cannot advertise its routes of network '" + network + "': " + cause,
+                "remove the cause; the agent keeps retrying")));
   }
 }

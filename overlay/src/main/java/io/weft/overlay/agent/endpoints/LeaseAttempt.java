@@ -140,11 +140,10 @@ final class LeaseAttempt {
 
   private List<Lease> leasesIn(IpPrefix range) {
     return cluster.replica().view().leases().stream()
-        .filter(
-            lease ->
-                lease.networkId().equals(network.id())
-                    && !network.reserves(lease.block())
-                    && lease.block().overlaps(range))
+        .filter(lease ->
+            lease.networkId().equals(network.id())
+                && !network.reserves(lease.block())
+                && lease.block().overlaps(range))
         .toList();
   }
 
@@ -172,27 +171,25 @@ final class LeaseAttempt {
    */
   private NodeId roomiest(IpPrefix contested, List<Lease> leases) {
     Map<NodeId, Double> room = new TreeMap<>();
-    leases.forEach(
-        lease ->
-            room.merge(
-                lease.holder(),
-                LocalAddresses.capacity(contested, lease.block()).doubleValue(),
-                Double::sum));
+    leases.forEach(lease ->
+        room.merge(
+            lease.holder(),
+            LocalAddresses.capacity(contested, lease.block()).doubleValue(),
+            Double::sum));
     cluster
         .directory()
         .endpoints()
         .known()
         .byHost()
-        .forEach(
-            (host, endpoints) ->
-                room.computeIfPresent(
-                    host,
-                    (_, size) ->
-                        size
-                            - (double)
-                                endpoints.values().stream()
-                                    .filter(e -> e.networkId().equals(network.id()))
-                                    .count()));
+        .forEach((host, endpoints) ->
+            room.computeIfPresent(
+                host,
+                (_, size) ->
+                    size
+                        - (double)
+                            endpoints.values().stream()
+                                .filter(e -> e.networkId().equals(network.id()))
+                                .count()));
     return Collections.max(room.entrySet(), Map.Entry.comparingByValue()).getKey();
   }
 

@@ -140,13 +140,12 @@ public final class LeaseRecovery implements Controller {
   /** Whether the replica leases this host every address that it uses. */
   public boolean hasReclaimed() {
     return endpoints.inUse().stream()
-        .allMatch(
-            e ->
-                replica
-                    .view()
-                    .networkById(e.networkId())
-                    .flatMap(n -> unleased(n, e).findAny())
-                    .isEmpty());
+        .allMatch(e ->
+            replica
+                .view()
+                .networkById(e.networkId())
+                .flatMap(n -> unleased(n, e).findAny())
+                .isEmpty());
   }
 
   private static String key(String networkId, IpPrefix block) {
@@ -179,19 +178,18 @@ public final class LeaseRecovery implements Controller {
       replica
           .view()
           .leaseAt(network.id(), range.base())
-          .ifPresent(
-              lease ->
-                  exchange.ask(
-                      lease.holder(),
-                      network,
-                      range,
-                      outcome -> {
-                        if (outcome == RangeExchange.Outcome.NONE_FREE
-                            || (outcome == RangeExchange.Outcome.NO_RESPONSE
-                                && context.now() >= holderDeadlineNanos)) {
-                          giveUp(network, range);
-                        }
-                      }));
+          .ifPresent(lease ->
+              exchange.ask(
+                  lease.holder(),
+                  network,
+                  range,
+                  outcome -> {
+                    if (outcome == RangeExchange.Outcome.NONE_FREE
+                        || (outcome == RangeExchange.Outcome.NO_RESPONSE
+                            && context.now() >= holderDeadlineNanos)) {
+                      giveUp(network, range);
+                    }
+                  }));
     }
   }
 
@@ -250,13 +248,12 @@ public final class LeaseRecovery implements Controller {
   private Stream<IpAddress> unleased(Network network, EndpointRecord endpoint) {
     return endpoint.ips().stream()
         .map(IpAddress::of)
-        .filter(
-            ip ->
-                replica
-                    .view()
-                    .leaseAt(network.id(), ip)
-                    .filter(l -> l.state() == LeaseState.LEASED && l.holder().equals(context.self))
-                    .isEmpty());
+        .filter(ip ->
+            replica
+                .view()
+                .leaseAt(network.id(), ip)
+                .filter(l -> l.state() == LeaseState.LEASED && l.holder().equals(context.self))
+                .isEmpty());
   }
 
   /** The address's host block or, failing that, the address alone. */

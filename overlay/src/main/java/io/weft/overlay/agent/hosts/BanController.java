@@ -75,20 +75,19 @@ public final class BanController implements Controller {
       departing.entrySet().stream()
           .filter(host -> hasFinished(host.getKey(), host.getValue()))
           .findFirst()
-          .ifPresent(
-              host -> {
-                proposing = true;
-                cluster
-                    .proposer()
-                    .submit(
-                        new HostCommands.BanHost(host.getKey()),
-                        Reply.of(
-                            _ -> {
-                              proposing = false;
-                              checkNanos = context.now(); // an upgrade may find a thousand
-                            },
-                            _ -> proposing = false));
-              });
+          .ifPresent(host -> {
+            proposing = true;
+            cluster
+                .proposer()
+                .submit(
+                    new HostCommands.BanHost(host.getKey()),
+                    Reply.of(
+                        _ -> {
+                          proposing = false;
+                          checkNanos = context.now(); // an upgrade may find a thousand
+                        },
+                        _ -> proposing = false));
+          });
     }
   }
 

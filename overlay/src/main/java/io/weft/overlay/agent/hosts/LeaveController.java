@@ -178,10 +178,9 @@ public final class LeaveController implements Controller {
     // Without its policies, a container would be open on its other networks and published ports.
     List<String> isolated =
         endpoints.all().stream()
-            .filter(
-                e ->
-                    e.isContainer()
-                        && replica.policies().in(e.networkName()).selects(e.record().labels()))
+            .filter(e ->
+                e.isContainer()
+                    && replica.policies().in(e.networkName()).selects(e.record().labels()))
             .map(e -> e.record().name())
             .distinct()
             .sorted()

@@ -37,11 +37,9 @@ final class Namesakes {
   void mention(JoinRequest request, NodeId joiner, JoinReply.Builder response) {
     RegistryView view = cluster.replica().view();
     Replacements.predecessors(view, request.getName(), joiner).stream()
-        .filter(
-            host ->
-                Replacements.leavesWork(view, host)
-                    || (request.getReplace()
-                        && !view.grant(joiner).equals(Optional.of(host.grant()))))
+        .filter(host ->
+            Replacements.leavesWork(view, host)
+                || (request.getReplace() && !view.grant(joiner).equals(Optional.of(host.grant()))))
         .findFirst()
         .ifPresent(host -> response.setNamesake(ByteString.copyFrom(host.id().bytes())));
   }
@@ -106,14 +104,13 @@ final class Namesakes {
       if (role != null && network != null) {
         role.routes().stream()
             .filter(route -> !route.isDeclared())
-            .forEach(
-                route ->
-                    response
-                        .addRouteBuilder()
-                        .setNetwork(network.name())
-                        .setSubnet(route.subnet().toString())
-                        .setMetric(route.metric())
-                        .setMasquerade(route.masquerade()));
+            .forEach(route ->
+                response
+                    .addRouteBuilder()
+                    .setNetwork(network.name())
+                    .setSubnet(route.subnet().toString())
+                    .setMetric(route.metric())
+                    .setMasquerade(route.masquerade()));
       }
     }
     return admin.checkReplaceable(old);

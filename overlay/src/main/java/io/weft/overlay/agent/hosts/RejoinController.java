@@ -179,11 +179,10 @@ public final class RejoinController implements Controller {
     proposing = true;
     proposer.submit(
         new HostCommands.RegisterHost(context.self, context.options.identity().name()),
-        new Ignored<CommandResult.Answer>(
-            () -> {
-              proposing = false;
-              retryNanos = context.inMillis(RETRY_MILLIS);
-            }));
+        new Ignored<CommandResult.Answer>(() -> {
+          proposing = false;
+          retryNanos = context.inMillis(RETRY_MILLIS);
+        }));
   }
 
   @Override

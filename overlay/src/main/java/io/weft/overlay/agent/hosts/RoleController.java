@@ -77,11 +77,9 @@ public final class RoleController implements Controller {
       view.standby()
           .filter(this::isAlive)
           .filter(standby -> standby.equals(context.self) || cluster.voters().leads())
-          .ifPresent(
-              standby ->
-                  propose(
-                      new VoterCommands.SetWantedVoters(List.of(standby)),
-                      new Ignored<>(() -> {})));
+          .ifPresent(standby ->
+              propose(
+                  new VoterCommands.SetWantedVoters(List.of(standby)), new Ignored<>(() -> {})));
     }
   }
 
@@ -102,12 +100,11 @@ public final class RoleController implements Controller {
         .forEach(all::add);
     long remaining =
         view.wantedVoters().stream()
-            .filter(
-                id ->
-                    !id.equals(host)
-                        && isAlive(id)
-                        && cluster.voters().votes(id)
-                        && view.wrappedCaKey(id).isPresent())
+            .filter(id ->
+                !id.equals(host)
+                    && isAlive(id)
+                    && cluster.voters().votes(id)
+                    && view.wrappedCaKey(id).isPresent())
             .count();
     return !all.contains(host) || remaining * 2 > all.size();
   }

@@ -123,14 +123,13 @@ public final class InstanceController implements Controller {
     long epoch = cluster.links().fence().epoch(id);
     return gossip
         .member(id)
-        .map(
-            m ->
-                new Sighting(
-                    id.equals(context.self),
-                    m.state() == MemberState.ALIVE,
-                    m.address(),
-                    m.generation(),
-                    epoch))
+        .map(m ->
+            new Sighting(
+                id.equals(context.self),
+                m.state() == MemberState.ALIVE,
+                m.address(),
+                m.generation(),
+                epoch))
         .orElse(new Sighting(false, false, null, 0, epoch));
   }
 
@@ -146,12 +145,11 @@ public final class InstanceController implements Controller {
   Optional<Problem> conflict() {
     return gossip
         .yieldedTo()
-        .map(
-            other ->
-                Problem.fail(
-                    "identity-conflict",
-                    "another agent has this host's key at " + other,
-                    "on the copy, stop the agent, remove its data directory and run 'weft join'"));
+        .map(other ->
+            Problem.fail(
+                "identity-conflict",
+                "another agent has this host's key at " + other,
+                "on the copy, stop the agent, remove its data directory and run 'weft join'"));
   }
 
   @Override

@@ -97,12 +97,11 @@ public final class KeyRotationController implements Controller {
     }
     expected.put(context.self, true);
     List<Behind> behind = new ArrayList<>();
-    expected.forEach(
-        (id, present) -> {
-          if (!completedPhase(epochs, keysOf(id))) {
-            behind.add(new Behind(id, present));
-          }
-        });
+    expected.forEach((id, present) -> {
+      if (!completedPhase(epochs, keysOf(id))) {
+        behind.add(new Behind(id, present));
+      }
+    });
     return Collections.unmodifiableList(behind);
   }
 

@@ -26,21 +26,19 @@ final class InvalidLabels {
     }
     for (var label : endpoint.labels().entrySet()) {
       WeftLabels.error(label.getKey(), label.getValue())
-          .ifPresent(
-              cause ->
-                  byEndpoint
-                      .computeIfAbsent(id, _ -> new ArrayList<>())
-                      .add(new Omission(endpoint.name(), cause)));
+          .ifPresent(cause ->
+              byEndpoint
+                  .computeIfAbsent(id, _ -> new ArrayList<>())
+                  .add(new Omission(endpoint.name(), cause)));
     }
   }
 
   Optional<Problem> problem() {
     return LabelProblems.summary(byEndpoint.values().stream().flatMap(List::stream).toList())
-        .map(
-            text ->
-                Problem.warn(
-                    "endpoint-labels",
-                    text,
-                    "correct or remove the label; see 'weft help reference/labels'"));
+        .map(text ->
+            Problem.warn(
+                "endpoint-labels",
+                text,
+                "correct or remove the label; see 'weft help reference/labels'"));
   }
 }

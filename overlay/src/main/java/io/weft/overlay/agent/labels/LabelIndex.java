@@ -128,10 +128,9 @@ public final class LabelIndex implements Controller {
                     .isPresent();
         registry
             .networkById(endpoint.networkId())
-            .ifPresent(
-                network ->
-                    found.add(
-                        new Labelled(registry.host(host).orElseThrow(), network, endpoint, live)));
+            .ifPresent(network ->
+                found.add(
+                    new Labelled(registry.host(host).orElseThrow(), network, endpoint, live)));
       }
     }
     found.sort(Comparator.comparing(source -> source.network().name()));

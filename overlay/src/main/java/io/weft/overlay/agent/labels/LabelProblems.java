@@ -129,25 +129,23 @@ public final class LabelProblems implements Controller {
   public void problems(Consumer<Problem> report) {
     index.invalid().problem().ifPresent(report);
     summary(own)
-        .ifPresent(
-            text ->
-                report.accept(
-                    Problem.warn(
-                        "service-labels",
-                        text,
-                        "correct the labels; see 'weft help guides/services'")));
+        .ifPresent(text ->
+            report.accept(
+                Problem.warn(
+                    "service-labels",
+                    text,
+                    "correct the labels; see 'weft help guides/services'")));
     summary(
             served.values().stream()
                 .filter(last -> last.untilNanos() > context.now())
                 .flatMap(last -> last.omissions().stream())
                 .toList())
-        .ifPresent(
-            text ->
-                report.accept(
-                    Problem.warn(
-                        "discovery-labels",
-                        text,
-                        "correct the labels or the container; 'weft events' lists each one; see 'weft help guides/services'")));
+        .ifPresent(text ->
+            report.accept(
+                Problem.warn(
+                    "discovery-labels",
+                    text,
+                    "correct the labels or the container; 'weft events' lists each one; see 'weft help guides/services'")));
   }
 
   /** Summarizes the omissions with one endpoint per cause, since replicas share a cause. */

@@ -150,13 +150,12 @@ public final class LabelServiceController implements Controller {
     }
     failures.entrySet().stream()
         .findFirst()
-        .ifPresent(
-            first ->
-                report.accept(
-                    Problem.warn(
-                        "service-labels-refused",
-                        "the labels of service '%s' cannot be applied: %s"
-                            .formatted(first.getKey(), first.getValue().cause()),
-                        "remove the cause; the leader keeps retrying")));
+        .ifPresent(first ->
+            report.accept(
+                Problem.warn(
+                    "service-labels-refused",
+                    "the labels of service '%s' cannot be applied: %s"
+                        .formatted(first.getKey(), first.getValue().cause()),
+                    "remove the cause; the leader keeps retrying")));
   }
 }

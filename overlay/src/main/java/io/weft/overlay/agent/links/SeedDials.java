@@ -51,11 +51,10 @@ final class SeedDials {
   void failed(LinkInput.DialFailed failed) {
     find(failed.linkId())
         .filter(dial -> !dial.getValue().lastCause().equals(failed.cause()))
-        .ifPresent(
-            dial -> {
-              dial.setValue(new Dial(failed.linkId(), failed.cause()));
-              context.event("seed-failed", dial.getKey().toString(), failed.cause());
-            });
+        .ifPresent(dial -> {
+          dial.setValue(new Dial(failed.linkId(), failed.cause()));
+          context.event("seed-failed", dial.getKey().toString(), failed.cause());
+        });
   }
 
   void advertised(NodeId peer, PeerAddress address) {

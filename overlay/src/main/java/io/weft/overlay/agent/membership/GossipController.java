@@ -334,9 +334,8 @@ public final class GossipController implements Controller {
         // Makes the controllers reread the member, without an operator event.
         core.member(host)
             .filter(member -> member.state() == MemberState.FAILED)
-            .ifPresent(
-                member ->
-                    events.addLast(new GossipEvent.MemberRenewed(member, "it has not restarted")));
+            .ifPresent(member ->
+                events.addLast(new GossipEvent.MemberRenewed(member, "it has not restarted")));
       }
     }
     if (!events.isEmpty() || core.nextDeadlineNanos() <= context.now()) {

@@ -89,20 +89,19 @@ public final class NameConflicts {
         .removeIf(
             all -> all.stream().map(Member::address).allMatch(all.getFirst().address()::equals));
     reported.keySet().retainAll(byName.keySet());
-    byName.forEach(
-        (name, all) -> {
-          String who =
-              of(name, all).stream()
-                  .map(m -> m.id().shortForm() + " at " + m.address())
-                  .collect(joining(" and "));
-          if (!who.equals(reported.put(name, who))) {
-            context.event(
-                "member-name-conflict",
-                name,
-                who
-                    + " share this name, which resolves to the first; have the others leave and rejoin with"
-                    + " unique names");
-          }
-        });
+    byName.forEach((name, all) -> {
+      String who =
+          of(name, all).stream()
+              .map(m -> m.id().shortForm() + " at " + m.address())
+              .collect(joining(" and "));
+      if (!who.equals(reported.put(name, who))) {
+        context.event(
+            "member-name-conflict",
+            name,
+            who
+                + " share this name, which resolves to the first; have the others leave and rejoin with"
+                + " unique names");
+      }
+    });
   }
 }

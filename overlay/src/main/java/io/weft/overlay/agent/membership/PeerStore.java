@@ -162,12 +162,11 @@ public final class PeerStore implements Controller {
         ids.add(member.id());
       }
     }
-    unheard.removeIf(
-        peer -> {
-          NodeId id = peer.id();
-          return addresses.contains(peer.address())
-              || (id == null ? others.size() >= began : ids.contains(id) || gone(id, registry));
-        });
+    unheard.removeIf(peer -> {
+      NodeId id = peer.id();
+      return addresses.contains(peer.address())
+          || (id == null ? others.size() >= began : ids.contains(id) || gone(id, registry));
+    });
   }
 
   private static boolean gone(NodeId id, RegistryView registry) {

@@ -42,12 +42,11 @@ final class AddressDiscovery {
         .flatMap(host -> observer(host).stream())
         .sorted(Comparator.comparing(observer -> routing.behindNat(observer.id())))
         .limit(MAX_OBSERVERS)
-        .forEach(
-            to ->
-                transport.request(
-                    to,
-                    transport.requestTo(List.of(), to.id()).setDetour(needsDetour.test(to.id())),
-                    _ -> {}));
+        .forEach(to ->
+            transport.request(
+                to,
+                transport.requestTo(List.of(), to.id()).setDetour(needsDetour.test(to.id())),
+                _ -> {}));
   }
 
   /** Empty for a host behind the same NAT, which sees only the private address. */

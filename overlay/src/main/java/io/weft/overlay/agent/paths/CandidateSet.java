@@ -110,10 +110,8 @@ final class CandidateSet {
     return cluster
         .directory()
         .member(peer)
-        .map(
-            member ->
-                new PeerAddress(
-                    cluster.links().dialAddress(peer, member.address()).ip(), home.port()))
+        .map(member ->
+            new PeerAddress(cluster.links().dialAddress(peer, member.address()).ip(), home.port()))
         .orElse(home);
   }
 

@@ -131,13 +131,11 @@ final class Circuits {
   private Set<RelayEntry> entriesOf(Circuit circuit) {
     Set<RelayEntry> entries = new LinkedHashSet<>();
     for (Neighbour source : circuit.sources) {
-      circuit.nextHops.forEach(
-          (spi, to) -> {
-            if (!to.id().equals(source.id())) {
-              entries.add(
-                  new RelayEntry(source.hop(), spi, to.hop(), limit(circuit.route, source)));
-            }
-          });
+      circuit.nextHops.forEach((spi, to) -> {
+        if (!to.id().equals(source.id())) {
+          entries.add(new RelayEntry(source.hop(), spi, to.hop(), limit(circuit.route, source)));
+        }
+      });
     }
     return entries;
   }

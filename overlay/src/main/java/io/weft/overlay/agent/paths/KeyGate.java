@@ -44,11 +44,10 @@ final class KeyGate {
     }
     paths
         .find(peer)
-        .ifPresent(
-            prober -> {
-              prober.need();
-              prober.search();
-            });
+        .ifPresent(prober -> {
+          prober.need();
+          prober.search();
+        });
     held.putIfAbsent(peer, context.now());
     return true;
   }

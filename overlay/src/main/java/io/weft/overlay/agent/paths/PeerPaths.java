@@ -82,9 +82,8 @@ final class PeerPaths {
   /** As {@link #find}, but starts probing. */
   Optional<PathProber> open(NodeId peer) {
     return track(peer)
-        .map(
-            home ->
-                probers.computeIfAbsent(peer, _ -> new PathProber(risk, transport, peer, home)));
+        .map(home ->
+            probers.computeIfAbsent(peer, _ -> new PathProber(risk, transport, peer, home)));
   }
 
   void forEach(Consumer<PathProber> action) {
@@ -121,15 +120,14 @@ final class PeerPaths {
 
   /** Rereads the changed host records, and forgets the peers that have left. */
   void refresh() {
-    saved.removeIf(
-        peer ->
-            CandidateSet.home(cluster, peer) == null
-                && cluster
-                    .replica()
-                    .view()
-                    .host(peer)
-                    .filter(host -> host.state() != HostState.ACTIVE)
-                    .isPresent());
+    saved.removeIf(peer ->
+        CandidateSet.home(cluster, peer) == null
+            && cluster
+                .replica()
+                .view()
+                .host(peer)
+                .filter(host -> host.state() != HostState.ACTIVE)
+                .isPresent());
     for (NodeId peer : changedHosts.take()) {
       if (machines.containsKey(peer) && track(peer).isEmpty()) {
         stopProbing(peer, "the peer is gone");

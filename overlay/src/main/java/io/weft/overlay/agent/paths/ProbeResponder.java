@@ -79,13 +79,12 @@ final class ProbeResponder {
     }
     paths
         .find(origin)
-        .ifPresent(
-            prober -> {
-              if (request.getMutual()) {
-                prober.requested();
-              }
-              prober.peerAnnounced(request.getDetour());
-            });
+        .ifPresent(prober -> {
+          if (request.getMutual()) {
+            prober.requested();
+          }
+          prober.peerAnnounced(request.getDetour());
+        });
     transport.respond(
         from, request, ProbeResponse.newBuilder().setDetour(paths.needsDetour(origin)));
   }

@@ -76,10 +76,8 @@ final class AddressMoves {
       Address address = moves.removeFirst().address();
       List<String> namespaces =
           local.all().stream()
-              .filter(
-                  e ->
-                      e.stage() == Stage.JOINED
-                          && e.record().networkId().equals(address.networkId()))
+              .filter(e ->
+                  e.stage() == Stage.JOINED && e.record().networkId().equals(address.networkId()))
               .map(LocalEndpoint::netns)
               .distinct()
               .toList();

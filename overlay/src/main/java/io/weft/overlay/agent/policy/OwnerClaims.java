@@ -42,13 +42,12 @@ final class OwnerClaims {
   static Stream<String> ofAddresses(
       EndpointRecord former, NodeId self, List<NetworkEndpoints> plan) {
     return former.ips().stream()
-        .map(
-            ip ->
-                holder(plan, former.networkId(), ip)
-                    .filter(holder -> holder.host().equals(self))
-                    .map(holder -> of(holder.endpoint()))
-                    .findAny()
-                    .orElse(line(GONE, former.networkId(), ip)));
+        .map(ip ->
+            holder(plan, former.networkId(), ip)
+                .filter(holder -> holder.host().equals(self))
+                .map(holder -> of(holder.endpoint()))
+                .findAny()
+                .orElse(line(GONE, former.networkId(), ip)));
   }
 
   /** Claims nothing once the address has a new owner, whose own confirmation covers it. */
@@ -95,11 +94,10 @@ final class OwnerClaims {
     PlacedEndpoint owner = admitted == null ? null : new PlacedEndpoint(host, admitted);
     return plan.stream()
         .filter(network -> network.id().equals(endpoint.networkId()))
-        .allMatch(
-            network ->
-                (owner != null || isLeased(endpoint, host, cluster.replica().view()))
-                    && endpoint.ips().stream()
-                        .allMatch(ip -> Objects.equals(owner, network.holders().get(ip))));
+        .allMatch(network ->
+            (owner != null || isLeased(endpoint, host, cluster.replica().view()))
+                && endpoint.ips().stream()
+                    .allMatch(ip -> Objects.equals(owner, network.holders().get(ip))));
   }
 
   private static boolean isFree(List<NetworkEndpoints> plan, String networkId, String address) {

@@ -102,21 +102,19 @@ public final class PolicyController implements Controller {
 
   private void limitsChanged(OverLimit next) {
     next.policies()
-        .forEach(
-            (id, reason) -> {
-              if (!overLimit.containsKey(id)) {
-                context.event("policy-over-limit", id, reason);
-              }
-            });
+        .forEach((id, reason) -> {
+          if (!overLimit.containsKey(id)) {
+            context.event("policy-over-limit", id, reason);
+          }
+        });
     overLimit = next.policies();
   }
 
   private void update(Enforcement next) {
     next.failures().stream()
         .filter(failure -> !state.failures().contains(failure))
-        .forEach(
-            failure ->
-                context.event("policy-unenforced", context.options.identity().name(), failure));
+        .forEach(failure ->
+            context.event("policy-unenforced", context.options.identity().name(), failure));
     state = next;
   }
 

@@ -138,12 +138,11 @@ public final class Forwarder implements Controller {
 
   private boolean sendDatagram(NodeId next, RelayPacket packet) {
     Optional<Member> member = directory.member(next).filter(_ -> routing.dialable(next));
-    member.ifPresent(
-        to ->
-            authenticator.send(
-                next,
-                DATAGRAM_MAGIC.concat(packet.toByteString()).toByteArray(),
-                bytes -> context.out().sendDatagram(to.address(), bytes)));
+    member.ifPresent(to ->
+        authenticator.send(
+            next,
+            DATAGRAM_MAGIC.concat(packet.toByteString()).toByteArray(),
+            bytes -> context.out().sendDatagram(to.address(), bytes)));
     return member.isPresent();
   }
 

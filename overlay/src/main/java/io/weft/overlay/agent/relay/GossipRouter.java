@@ -82,10 +82,9 @@ public final class GossipRouter {
           if (d.packet().getType() == PacketType.GOSSIP) {
             fragments
                 .reassemble(d.packet())
-                .ifPresent(
-                    whole ->
-                        receiver.receive(
-                            GossipEffects.RELAYED, null, whole.toByteArray(), routed(d.back())));
+                .ifPresent(whole ->
+                    receiver.receive(
+                        GossipEffects.RELAYED, null, whole.toByteArray(), routed(d.back())));
           }
         });
   }

@@ -209,11 +209,10 @@ public final class RelayedLinks implements Controller {
         circuit.keepaliveNanos = context.inMillis(KEEPALIVE_MILLIS * (circuit.client ? 1 : 2));
         circuit.silence = context.timeout(SILENCE_MILLIS);
         review.at(circuit.keepaliveNanos);
-        circuit.stream.read(
-            (channel, bytes) -> {
-              context.bus.deliver(new HostInput.Message(circuit.linkId, channel, bytes));
-              takeOver(circuit);
-            });
+        circuit.stream.read((channel, bytes) -> {
+          context.bus.deliver(new HostInput.Message(circuit.linkId, channel, bytes));
+          takeOver(circuit);
+        });
       }
     } catch (IOException e) {
       context.reject("RELAYED_LINK_FAILED");

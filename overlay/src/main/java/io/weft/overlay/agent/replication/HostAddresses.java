@@ -22,12 +22,11 @@ public final class HostAddresses {
   public static Optional<Network> networkAround(InetAddress host, Collection<Network> networks) {
     IpAddress address = IpAddress.of(host);
     return networks.stream()
-        .filter(
-            network -> {
-              IpPrefix subnet6 = network.subnet6();
-              return network.subnet().contains(address)
-                  || (subnet6 != null && subnet6.contains(address));
-            })
+        .filter(network -> {
+          IpPrefix subnet6 = network.subnet6();
+          return network.subnet().contains(address)
+              || (subnet6 != null && subnet6.contains(address));
+        })
         .findFirst();
   }
 

@@ -201,13 +201,12 @@ public final class Voters {
    */
   public SortedMap<NodeId, HostRecord> voterHosts() {
     TreeMap<NodeId, HostRecord> found = new TreeMap<>();
-    claimedVoters.forEach(
-        (id, host) -> {
-          if (!access.mayBeWorker(id)
-              && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
-            found.put(id, host);
-          }
-        });
+    claimedVoters.forEach((id, host) -> {
+      if (!access.mayBeWorker(id)
+          && RecoveryEpoch.of(host.registryIndex()) >= RecoveryEpoch.of(replica.index())) {
+        found.put(id, host);
+      }
+    });
     return found;
   }
 

@@ -172,12 +172,11 @@ public final class ScopeController implements Controller {
     return gossip
         .member(host)
         .flatMap(_ -> of(host))
-        .map(
-            s ->
-                s.pending(
-                    gossip.declaredLabels(host),
-                    claimed(host).values(),
-                    cluster.replica().view().services()))
+        .map(s ->
+            s.pending(
+                gossip.declaredLabels(host),
+                claimed(host).values(),
+                cluster.replica().view().services()))
         .orElse(List.of());
   }
 
@@ -200,25 +199,23 @@ public final class ScopeController implements Controller {
         .flatMap(endpoint -> Stream.concat(Stream.of(endpoint.name()), endpoint.aliases().stream()))
         .filter(name -> name.contains(".") && !own.limits().allowsName(name))
         .findFirst()
-        .ifPresent(
-            name ->
-                report.accept(
-                    Problem.warn(
-                        "name-out-of-scope",
-                        "other hosts ignore the name '%s': it has a dot, and this worker's scope does not list it"
-                            .formatted(name),
-                        "rename it, or run 'weft node demote %s' on an admin, with an --endpoint-name for each pattern that it needs"
-                            .formatted(own.name()))));
+        .ifPresent(name ->
+            report.accept(
+                Problem.warn(
+                    "name-out-of-scope",
+                    "other hosts ignore the name '%s': it has a dot, and this worker's scope does not list it"
+                        .formatted(name),
+                    "rename it, or run 'weft node demote %s' on an admin, with an --endpoint-name for each pattern that it needs"
+                        .formatted(own.name()))));
     claimed(context.self).values().stream()
         .filter(endpoint -> own.admit(endpoint) == null)
         .findFirst()
-        .ifPresent(
-            endpoint ->
-                report.accept(
-                    Problem.warn(
-                        "out-of-scope",
-                        "other hosts ignore endpoint '%s': its network or addresses are outside this worker's scope"
-                            .formatted(endpoint.name()),
-                        "detach it, or have an admin widen the scope with 'weft node demote'")));
+        .ifPresent(endpoint ->
+            report.accept(
+                Problem.warn(
+                    "out-of-scope",
+                    "other hosts ignore endpoint '%s': its network or addresses are outside this worker's scope"
+                        .formatted(endpoint.name()),
+                    "detach it, or have an admin widen the scope with 'weft node demote'")));
   }
 }

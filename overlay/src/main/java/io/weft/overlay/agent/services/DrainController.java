@@ -240,18 +240,17 @@ public final class DrainController implements Controller {
     if (isDirty()) {
       follow();
     }
-    drains.forEach(
-        (id, drain) -> {
-          if (drain.probeNanos <= context.now()) {
-            drain.probeNanos = Long.MAX_VALUE;
-            LocalEndpoint endpoint = Objects.requireNonNull(local.published().get(id));
-            HealthCheck check = HealthCheck.of(new Probe.Idle(ports(endpoint)));
-            EndpointRecord record = endpoint.record();
-            context
-                .out()
-                .probeBackend(new ProbeOrder(id, endpoint.netns(), record.ips().getFirst(), check));
-          }
-        });
+    drains.forEach((id, drain) -> {
+      if (drain.probeNanos <= context.now()) {
+        drain.probeNanos = Long.MAX_VALUE;
+        LocalEndpoint endpoint = Objects.requireNonNull(local.published().get(id));
+        HealthCheck check = HealthCheck.of(new Probe.Idle(ports(endpoint)));
+        EndpointRecord record = endpoint.record();
+        context
+            .out()
+            .probeBackend(new ProbeOrder(id, endpoint.netns(), record.ips().getFirst(), check));
+      }
+    });
   }
 
   /**

@@ -85,19 +85,17 @@ public final class HealthController implements Controller {
     Map<String, Set<HealthCheck>> wanted = wantedChecks(selections);
     Map<String, Set<HealthCheck>> vouched = replacements(selections);
     if (atStart) {
-      wanted.forEach(
-          (id, checks) -> {
-            List<Integer> failed =
-                Objects.requireNonNull(local.published().get(id)).options().failedChecks();
-            inherited.put(
-                id,
-                checks.stream()
-                        .allMatch(
-                            check ->
-                                failed.contains(check.id()) || check.probe() instanceof Probe.Idle)
-                    ? BackendState.UNHEALTHY
-                    : BackendState.HEALTHY);
-          });
+      wanted.forEach((id, checks) -> {
+        List<Integer> failed =
+            Objects.requireNonNull(local.published().get(id)).options().failedChecks();
+        inherited.put(
+            id,
+            checks.stream()
+                    .allMatch(
+                        check -> failed.contains(check.id()) || check.probe() instanceof Probe.Idle)
+                ? BackendState.UNHEALTHY
+                : BackendState.HEALTHY);
+      });
     }
     for (String id : watched.keySet()) {
       if (!wanted.containsKey(id)) {
@@ -106,29 +104,28 @@ public final class HealthController implements Controller {
       }
     }
     watched.keySet().retainAll(wanted.keySet());
-    wanted.forEach(
-        (id, checks) -> {
-          LocalEndpoint endpoint = Objects.requireNonNull(local.published().get(id));
-          Watched backend = watched.computeIfAbsent(id, _ -> new Watched(endpoint));
-          backend.endpoint = endpoint;
-          backend.runs.keySet().retainAll(checks);
-          for (HealthCheck check : checks) {
-            CheckRun run =
-                backend.runs.computeIfAbsent(
-                    check,
-                    _ ->
-                        atStart
-                                && endpoint.options().failedChecks().contains(check.id())
-                                && !(check.probe() instanceof Probe.None)
-                            ? CheckRun.failing(check, context.now())
-                            : new CheckRun(
-                                check,
-                                atStart || vouched.getOrDefault(id, Set.of()).contains(check),
-                                context.now()));
-            nextNanos = Math.min(nextNanos, run.dueNanos());
-          }
-          publish(backend);
-        });
+    wanted.forEach((id, checks) -> {
+      LocalEndpoint endpoint = Objects.requireNonNull(local.published().get(id));
+      Watched backend = watched.computeIfAbsent(id, _ -> new Watched(endpoint));
+      backend.endpoint = endpoint;
+      backend.runs.keySet().retainAll(checks);
+      for (HealthCheck check : checks) {
+        CheckRun run =
+            backend.runs.computeIfAbsent(
+                check,
+                _ ->
+                    atStart
+                            && endpoint.options().failedChecks().contains(check.id())
+                            && !(check.probe() instanceof Probe.None)
+                        ? CheckRun.failing(check, context.now())
+                        : new CheckRun(
+                            check,
+                            atStart || vouched.getOrDefault(id, Set.of()).contains(check),
+                            context.now()));
+        nextNanos = Math.min(nextNanos, run.dueNanos());
+      }
+      publish(backend);
+    });
   }
 
   /** By endpoint, the checks of updated services that replace one that it passes. */
@@ -204,9 +201,8 @@ public final class HealthController implements Controller {
     BackendState runtime =
         drain.map(DrainController.Progress::state).orElse(runtimeState(backend.endpoint));
     SortedMap<Integer, BackendState> states = new TreeMap<>();
-    backend.runs.forEach(
-        (check, run) ->
-            states.put(check.id(), runtime == BackendState.HEALTHY ? run.state() : runtime));
+    backend.runs.forEach((check, run) ->
+        states.put(check.id(), runtime == BackendState.HEALTHY ? run.state() : runtime));
     HealthRecord record =
         new HealthRecord(states, drain.map(DrainController.Progress::clients).orElse(List.of()));
     if (!record.equals(backend.published)) {

@@ -75,12 +75,11 @@ public final class PublishController implements Controller {
 
   @Override
   public void problems(Consumer<Problem> report) {
-    gateways.forEachFailure(
-        (network, cause) ->
-            report.accept(
-                Problem.warn(
-                    "service-not-published",
-                    "this host cannot publish the ports of network '" + network + "': " + cause,
-                    "remove the cause; the agent keeps retrying")));
+    gateways.forEachFailure((network, cause) ->
+        report.accept(
+            Problem.warn(
+                "service-not-published",
+                "this host cannot publish the ports of network '" + network + "': " + cause,
+                "remove the cause; the agent keeps retrying")));
   }
 }

@@ -151,10 +151,8 @@ public final class ServiceController implements Controller {
   static boolean changesServices(RegistryUpdate update) {
     return update.reset()
         || update.changes().stream()
-            .anyMatch(
-                c ->
-                    c instanceof RegistryChange.ServiceIs
-                        || c instanceof RegistryChange.ServiceGone);
+            .anyMatch(c ->
+                c instanceof RegistryChange.ServiceIs || c instanceof RegistryChange.ServiceGone);
   }
 
   private void gossiped(GossipEvent event) {
@@ -218,10 +216,9 @@ public final class ServiceController implements Controller {
     return cluster.replica().view().hosts().stream()
         .filter(host -> host.state() == HostState.ACTIVE)
         .map(Host::id)
-        .allMatch(
-            id ->
-                id.equals(context.self)
-                    || (cluster.directory().host(id) != null && gossip.isWhole(id)));
+        .allMatch(id ->
+            id.equals(context.self)
+                || (cluster.directory().host(id) != null && gossip.isWhole(id)));
   }
 
   private void replan() {

@@ -188,18 +188,14 @@ final class VoterChoice {
   private Collection<NodeId> distinctNewcomers(SortedSet<NodeId> present) {
     record Traits(String region, String zone, int unreachableFrom, boolean pinned) {}
     Map<Traits, NodeId> first = new LinkedHashMap<>();
-    hosts.forEach(
-        (id, host) -> {
-          if (fit(id) && !present.contains(id)) {
-            first.putIfAbsent(
-                new Traits(
-                    host.region(),
-                    host.zone(),
-                    host.unreachableFrom(),
-                    policy.pinned().contains(id)),
-                id);
-          }
-        });
+    hosts.forEach((id, host) -> {
+      if (fit(id) && !present.contains(id)) {
+        first.putIfAbsent(
+            new Traits(
+                host.region(), host.zone(), host.unreachableFrom(), policy.pinned().contains(id)),
+            id);
+      }
+    });
     return first.values();
   }
 

@@ -149,11 +149,10 @@ class VoterChoiceTest {
     for (NodeId away : cluster.voters()) {
       List<Candidate> hosts =
           cluster.hosts().stream()
-              .map(
-                  h ->
-                      h.id().equals(away)
-                          ? new Candidate(h.id(), Eligibility.AWAY, h.region(), h.zone(), 0)
-                          : h)
+              .map(h ->
+                  h.id().equals(away)
+                      ? new Candidate(h.id(), Eligibility.AWAY, h.region(), h.zone(), 0)
+                      : h)
               .toList();
       assertThat(
               new Cluster(hosts, cluster.voters(), cluster.leader(), cluster.policy()).next(true))

@@ -74,12 +74,11 @@ public interface ControlPlane {
 
   /** The policies of an endpoint's network. */
   default NetworkPolicies policiesOf(EndpointRecord record) {
-    return read(
-        core ->
-            core.registry()
-                .networkById(record.networkId())
-                .map(network -> core.policies().in(network.name()))
-                .orElse(NetworkPolicies.NONE));
+    return read(core ->
+        core.registry()
+            .networkById(record.networkId())
+            .map(network -> core.policies().in(network.name()))
+            .orElse(NetworkPolicies.NONE));
   }
 
   /** The load-balanced services. */

@@ -31,15 +31,14 @@ public record AttachmentOptions(List<IpPrefix> allowed, String interfaceName) {
 
   /** Reads the options of CreateEndpoint, among which the engine puts its own. */
   public static AttachmentOptions parse(JsonNode options) {
-    options.forEachEntry(
-        (key, _) -> {
-          if (!key.equals(ALLOW) && !key.startsWith(DockerOptions.PREFIX)) {
-            throw new ApiException(
-                ErrorKind.USAGE,
-                "unknown driver option '%s' for a container; Weft's only one is %s"
-                    .formatted(key, ALLOW));
-          }
-        });
+    options.forEachEntry((key, _) -> {
+      if (!key.equals(ALLOW) && !key.startsWith(DockerOptions.PREFIX)) {
+        throw new ApiException(
+            ErrorKind.USAGE,
+            "unknown driver option '%s' for a container; Weft's only one is %s"
+                .formatted(key, ALLOW));
+      }
+    });
     return new AttachmentOptions(
         AllowedAddresses.parse(
             Stream.of(options.path(ALLOW).asString("").split("[, ]", -1))

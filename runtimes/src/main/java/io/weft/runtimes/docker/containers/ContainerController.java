@@ -102,13 +102,12 @@ public final class ContainerController {
     failing.values().stream()
         .sorted()
         .findFirst()
-        .ifPresent(
-            cause ->
-                report.accept(
-                    Problem.warn(
-                        "docker-endpoint-failed",
-                        "cannot apply the labels or policy of container " + cause,
-                        "remove the cause; a container whose policies depend on it stays disconnected until then")));
+        .ifPresent(cause ->
+            report.accept(
+                Problem.warn(
+                    "docker-endpoint-failed",
+                    "cannot apply the labels or policy of container " + cause,
+                    "remove the cause; a container whose policies depend on it stays disconnected until then")));
   }
 
   private boolean advance(Owner owner, String name) {

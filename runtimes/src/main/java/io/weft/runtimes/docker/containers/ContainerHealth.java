@@ -50,33 +50,31 @@ public final class ContainerHealth {
     Map<String, BackendState> states = new HashMap<>();
     table
         .byEndpoint()
-        .forEach(
-            (endpoint, container) ->
-                states.put(
-                    endpoint,
-                    isStopping(table, container, now)
-                        ? BackendState.DRAINING
-                        : switch (container.status()) {
-                          case STOPPED, PAUSED, UNHEALTHY -> BackendState.UNHEALTHY;
-                          // Live restore resets the status until the next check, although the
-                          // process is the same.
-                          case STARTING ->
-                              container.aliases().keySet().stream()
-                                      .anyMatch(own -> before.get(own) == BackendState.HEALTHY)
-                                  ? BackendState.HEALTHY
-                                  : BackendState.STARTING;
-                          case READY -> BackendState.HEALTHY;
-                        }));
+        .forEach((endpoint, container) ->
+            states.put(
+                endpoint,
+                isStopping(table, container, now)
+                    ? BackendState.DRAINING
+                    : switch (container.status()) {
+                      case STOPPED, PAUSED, UNHEALTHY -> BackendState.UNHEALTHY;
+                      // Live restore resets the status until the next check, although the
+                      // process is the same.
+                      case STARTING ->
+                          container.aliases().keySet().stream()
+                                  .anyMatch(own -> before.get(own) == BackendState.HEALTHY)
+                              ? BackendState.HEALTHY
+                              : BackendState.STARTING;
+                      case READY -> BackendState.HEALTHY;
+                    }));
     return states;
   }
 
   private static boolean isStopping(ContainerTable table, Container container, Instant now) {
     String own = container.stopSignal().toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
     return table.signals().getOrDefault(container.id(), PersistentMap.empty()).entrySet().stream()
-        .filter(
-            signal ->
-                STOP_SIGNALS.contains(signal.getKey())
-                    || signal.getKey().equals(SIGNAL_NUMBERS.getOrDefault(own, own)))
+        .filter(signal ->
+            STOP_SIGNALS.contains(signal.getKey())
+                || signal.getKey().equals(SIGNAL_NUMBERS.getOrDefault(own, own)))
         .map(Map.Entry::getValue)
         .anyMatch(sent -> sent.isAfter(container.started()) && sent.plus(STOPPING).isAfter(now));
   }

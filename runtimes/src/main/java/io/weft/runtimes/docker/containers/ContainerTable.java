@@ -34,9 +34,8 @@ public record ContainerTable(
   Map<String, Container> byEndpoint() {
     Map<String, Container> index = new HashMap<>();
     all()
-        .forEach(
-            container ->
-                container.aliases().keySet().forEach(endpoint -> index.put(endpoint, container)));
+        .forEach(container ->
+            container.aliases().keySet().forEach(endpoint -> index.put(endpoint, container)));
     return index;
   }
 

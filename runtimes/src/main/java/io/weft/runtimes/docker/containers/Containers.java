@@ -186,11 +186,10 @@ public final class Containers {
       EngineNetwork own = new EngineNetwork(engine.network(networkId, JOIN_MILLIS));
       int priority = StartingContainer.priorityOf(attached.path(own.name()));
       return engine.networks().stream()
-          .filter(
-              n ->
-                  attached.has(n.name())
-                      && n.kind() == NetworkKind.POOL
-                      && !n.json().path("Internal").asBoolean(false))
+          .filter(n ->
+              attached.has(n.name())
+                  && n.kind() == NetworkKind.POOL
+                  && !n.json().path("Internal").asBoolean(false))
           .map(EngineNetwork::name)
           .filter(name -> StartingContainer.priorityOf(attached.path(name)) < priority)
           .findFirst();

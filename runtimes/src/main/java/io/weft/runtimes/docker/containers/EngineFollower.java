@@ -219,7 +219,8 @@ public final class EngineFollower implements AutoCloseable {
   private void signalled(EngineEvent event) {
     if (isFollowed(event.id())) {
       publish(
-          table.signalled(event.id(), event.attributes().path("signal").asString(""), event.time()));
+          table.signalled(
+              event.id(), event.attributes().path("signal").asString(""), event.time()));
     }
   }
 
@@ -252,11 +253,10 @@ public final class EngineFollower implements AutoCloseable {
   private boolean matters(String id, JsonNode labels) {
     return DiscoveredContainers.optsIn(Container.labels(labels))
         || networks.getOrDefault(id, Set.of()).stream()
-            .anyMatch(
-                network ->
-                    inspector.isWeftNetwork(network)
-                        || table.all().stream()
-                            .anyMatch(other -> sharedBy(other).anyMatch(network::equals)));
+            .anyMatch(network ->
+                inspector.isWeftNetwork(network)
+                    || table.all().stream()
+                        .anyMatch(other -> sharedBy(other).anyMatch(network::equals)));
   }
 
   /** The networks with names of a container that is on a Weft network. */
@@ -322,12 +322,11 @@ public final class EngineFollower implements AutoCloseable {
                 || DiscoveredContainers.optsIn(container.labels()));
     table = table.with(id, kept ? container : null);
     for (String network : container == null ? List.<String>of() : sharedBy(container).toList()) {
-      networks.forEach(
-          (other, own) -> {
-            if (own.contains(network) && !isFollowed(other)) {
-              refresh(other);
-            }
-          });
+      networks.forEach((other, own) -> {
+        if (own.contains(network) && !isFollowed(other)) {
+          refresh(other);
+        }
+      });
     }
     if (awaited != null) {
       awaited.remove(id);

@@ -53,13 +53,12 @@ public final class FailedStarts {
 
   private static boolean carries(JsonNode owner, JsonNode guest) {
     return Container.carrier(guest.at("/HostConfig/NetworkMode").asString(""))
-        .filter(
-            carrier ->
-                carrier.equals(owner.path("Id").asString(""))
-                    || owner
-                        .path("Names")
-                        .valueStream()
-                        .anyMatch(name -> name.asString("").equals("/" + carrier)))
+        .filter(carrier ->
+            carrier.equals(owner.path("Id").asString(""))
+                || owner
+                    .path("Names")
+                    .valueStream()
+                    .anyMatch(name -> name.asString("").equals("/" + carrier)))
         .isPresent();
   }
 

@@ -42,11 +42,10 @@ record HostsEntry(Path file, String line) {
   }
 
   void addIfMissing() throws IOException {
-    edit(
-        text -> {
-          String separator = text.isEmpty() || text.endsWith("\n") ? "" : "\n";
-          return ("\n" + text).contains("\n" + line) ? text : text + separator + line;
-        });
+    edit(text -> {
+      String separator = text.isEmpty() || text.endsWith("\n") ? "" : "\n";
+      return ("\n" + text).contains("\n" + line) ? text : text + separator + line;
+    });
   }
 
   void remove() throws IOException {

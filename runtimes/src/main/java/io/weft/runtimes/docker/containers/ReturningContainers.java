@@ -88,11 +88,10 @@ public record ReturningContainers(
                 .toList());
     List<Candidate> starting =
         all.stream()
-            .filter(
-                c ->
-                    c.replacement()
-                        || mountedToStart.contains(c.container().id())
-                        || pending.contains(c.container().id()))
+            .filter(c ->
+                c.replacement()
+                    || mountedToStart.contains(c.container().id())
+                    || pending.contains(c.container().id()))
             .toList();
     return !starting.isEmpty() || tracker.expectsNewContainer()
         ? starting

@@ -111,10 +111,9 @@ public final class Sandboxes implements AutoCloseable {
     Optional<String> network =
         control
             .endpoints(local -> local.of(owner))
-            .filter(
-                e ->
-                    described != null
-                        && control.policiesOf(e.record()).selects(described.metadata().labels()))
+            .filter(e ->
+                described != null
+                    && control.policiesOf(e.record()).selects(described.metadata().labels()))
             .flatMap(_ -> containers.unfilterableNetwork(container));
     if (network.isPresent()) {
       throw new ApiException(
@@ -258,10 +257,8 @@ public final class Sandboxes implements AutoCloseable {
         .treatsAlike(published.labels(), described.metadata().labels())) {
       leave(owner);
       ControlPlane.await(
-          control.<LocalEndpoint>step(
-              reply ->
-                  new EndpointRequest.Join(
-                      owner, published, endpoint.netns(), Stage.CREATED, reply)));
+          control.<LocalEndpoint>step(reply ->
+              new EndpointRequest.Join(owner, published, endpoint.netns(), Stage.CREATED, reply)));
     }
   }
 
@@ -275,11 +272,10 @@ public final class Sandboxes implements AutoCloseable {
     LocalEndpoint endpoint =
         control
             .endpoints(local -> local.of(owner))
-            .orElseThrow(
-                () ->
-                    new ApiException(
-                        ErrorKind.NOT_FOUND_OR_FALSE,
-                        "the endpoint was released; start the container again"));
+            .orElseThrow(() ->
+                new ApiException(
+                    ErrorKind.NOT_FOUND_OR_FALSE,
+                    "the endpoint was released; start the container again"));
     // A release, or an agent that could not see dockerd, may have stored an untranslated key.
     String netns = joining.isEmpty() ? paths.of(endpoint.netns()) : joining;
     if (netns.isEmpty()) {

@@ -56,12 +56,11 @@ public final class SharedNamespaces {
             .sorted()
             .limit(MAX_NAMED)
             .reduce((a, b) -> a + "; also " + b)
-            .map(
-                text ->
-                    Problem.warn(
-                        "docker-shared-namespace",
-                        text + more,
-                        "move the labels to the container that owns the network; they then apply to all containers that share it"));
+            .map(text ->
+                Problem.warn(
+                    "docker-shared-namespace",
+                    text + more,
+                    "move the labels to the container that owns the network; they then apply to all containers that share it"));
   }
 
   /** The keys of the labels that would count on the owner, and that the owner lacks. */

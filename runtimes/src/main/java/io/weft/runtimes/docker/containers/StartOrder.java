@@ -48,7 +48,8 @@ final class StartOrder {
       return container.path("Id").asString("");
     }
     JsonNode data = container.at("/GraphDriver/Data");
-    Matcher root = ROOT.matcher(data.path("MergedDir").asString(data.path("Mountpoint").asString("")));
+    Matcher root =
+        ROOT.matcher(data.path("MergedDir").asString(data.path("Mountpoint").asString("")));
     return root.find() ? root.group(1) : "";
   }
 

@@ -27,12 +27,11 @@ public record StartingContainer(String id, JsonNode stored) {
         || networks()
             .valueStream()
             .filter(own -> idOf(own).equals(networkId))
-            .anyMatch(
-                own ->
-                    networks()
-                        .valueStream()
-                        .filter(other -> !idOf(other).isEmpty() && !isWeftNetwork.test(idOf(other)))
-                        .anyMatch(other -> priorityOf(other) < priorityOf(own)));
+            .anyMatch(own ->
+                networks()
+                    .valueStream()
+                    .filter(other -> !idOf(other).isEmpty() && !isWeftNetwork.test(idOf(other)))
+                    .anyMatch(other -> priorityOf(other) < priorityOf(own)));
   }
 
   /**

@@ -380,8 +380,8 @@ public final class Engine {
     for (JsonNode container : all()) {
       container
           .at("/NetworkSettings/Networks")
-          .forEachEntry(
-              (name, settings) -> used.addAll(List.of(name, settings.path("NetworkID").asString(""))));
+          .forEachEntry((name, settings) ->
+              used.addAll(List.of(name, settings.path("NetworkID").asString(""))));
     }
     return used;
   }
@@ -415,7 +415,8 @@ public final class Engine {
         return JSON.missingNode();
       }
       if (status / 100 != 2) {
-        throw new ApiException(ErrorKind.REFUSED, "Docker: " + response.path("message").asString(""));
+        throw new ApiException(
+            ErrorKind.REFUSED, "Docker: " + response.path("message").asString(""));
       }
       return response;
     }

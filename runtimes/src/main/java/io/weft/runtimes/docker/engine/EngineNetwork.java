@@ -84,7 +84,8 @@ public record EngineNetwork(JsonNode json) {
   }
 
   public boolean usesWeftIpam() {
-    return json.at("/IPAM/Driver").asString("").equals(DRIVER) && !json.path("ConfigOnly").asBoolean(false);
+    return json.at("/IPAM/Driver").asString("").equals(DRIVER)
+        && !json.path("ConfigOnly").asBoolean(false);
   }
 
   /** Whether the agent created the network, not a user. */
@@ -149,9 +150,8 @@ public record EngineNetwork(JsonNode json) {
       }
       family
           .path(AUXILIARY)
-          .forEachEntry(
-              (name, ip) ->
-                  auxiliary.add(new AddressRanges.Auxiliary(name, Pool.address(ip.asString("")))));
+          .forEachEntry((name, ip) ->
+              auxiliary.add(new AddressRanges.Auxiliary(name, Pool.address(ip.asString("")))));
       String gateway = family.path("Gateway").asString("");
       if (part != null
           && !gateway.isEmpty()
@@ -182,11 +182,10 @@ public record EngineNetwork(JsonNode json) {
   /** The gateways that {@code docker network inspect} shows. */
   public List<IpAddress> gateways() {
     return families().stream()
-        .map(
-            family ->
-                family.path("Gateway").asString("").isEmpty()
-                    ? Pool.defaultGateway(subnet(family))
-                    : Pool.address(family.path("Gateway").asString("")))
+        .map(family ->
+            family.path("Gateway").asString("").isEmpty()
+                ? Pool.defaultGateway(subnet(family))
+                : Pool.address(family.path("Gateway").asString("")))
         .toList();
   }
 

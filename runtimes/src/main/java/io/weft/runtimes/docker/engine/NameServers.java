@@ -16,7 +16,8 @@ public final class NameServers {
   private NameServers() {}
 
   public static List<InetAddress> ofContainer(JsonNode details) {
-    return ResolvConf.servers(details.at("/HostConfig/Dns").valueStream().map(item -> item.asString("")));
+    return ResolvConf.servers(
+        details.at("/HostConfig/Dns").valueStream().map(item -> item.asString("")));
   }
 
   /**

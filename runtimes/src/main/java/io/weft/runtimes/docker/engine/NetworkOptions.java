@@ -36,7 +36,8 @@ public record NetworkOptions(
   public static NetworkOptions parse(JsonNode... sources) {
     Map<String, String> all = new TreeMap<>();
     for (JsonNode source : sources) {
-      source.forEachEntry((key, value) -> all.put(SYNONYMS.getOrDefault(key, key), value.asString("")));
+      source.forEachEntry(
+          (key, value) -> all.put(SYNONYMS.getOrDefault(key, key), value.asString("")));
     }
     all.remove("encrypted"); // Swarm's option; Weft encrypts every network
     for (String key : all.keySet()) {

@@ -107,25 +107,21 @@ public final class Bindings {
       return;
     }
     ObjectNode json = Engine.JSON.createObjectNode();
-    next.forEach(
-        (id, one) -> {
-          ArrayNode excluded =
-              json.putObject(id)
-                  .put("network", one.networkId())
-                  .put("creator", one.creator())
-                  .put("interfacePrefix", one.interfacePrefix())
-                  .putArray("excluded");
-          one.excluded().forEach(ip -> excluded.add(ip.toString()));
-          if (one.kind() != null) {
-            json.withObjectProperty(id).put("kind", one.kind().name());
-          }
-          one.placeholders()
-              .forEach(
-                  subnet ->
-                      json.withObjectProperty(id)
-                          .withArrayProperty("placeholders")
-                          .add(subnet.toString()));
-        });
+    next.forEach((id, one) -> {
+      ArrayNode excluded =
+          json.putObject(id)
+              .put("network", one.networkId())
+              .put("creator", one.creator())
+              .put("interfacePrefix", one.interfacePrefix())
+              .putArray("excluded");
+      one.excluded().forEach(ip -> excluded.add(ip.toString()));
+      if (one.kind() != null) {
+        json.withObjectProperty(id).put("kind", one.kind().name());
+      }
+      one.placeholders()
+          .forEach(subnet ->
+              json.withObjectProperty(id).withArrayProperty("placeholders").add(subnet.toString()));
+    });
     try {
       SecretFiles.write(file, Engine.JSON.writeValueAsBytes(json));
     } catch (FileSystemException e) {

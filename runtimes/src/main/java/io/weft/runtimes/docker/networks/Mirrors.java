@@ -108,10 +108,9 @@ final class Mirrors {
             : List.of();
     List<Network> down =
         missing.stream()
-            .filter(
-                n ->
-                    !n.composeKey().isEmpty()
-                        && (replaceable.contains(n.id()) || before.contains(n.id())))
+            .filter(n ->
+                !n.composeKey().isEmpty()
+                    && (replaceable.contains(n.id()) || before.contains(n.id())))
             .toList();
     List<String> ids = down.stream().map(Network::id).toList();
     if (!unsure && !ids.equals(before)) {

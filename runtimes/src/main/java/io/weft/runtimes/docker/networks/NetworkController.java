@@ -110,12 +110,11 @@ public final class NetworkController {
     if (mirrors.reconcile(survey.listed(), found)) {
       found.putAll(bindAll().problems());
     }
-    found.forEach(
-        (name, problem) -> {
-          if (!problem.equals(problems.get(name))) {
-            control.event("docker-network-failed", name, problem);
-          }
-        });
+    found.forEach((name, problem) -> {
+      if (!problem.equals(problems.get(name))) {
+        control.event("docker-network-failed", name, problem);
+      }
+    });
     problems = found;
     occupied = mirrors.isOccupied();
     return !mirrors.isWaiting();
@@ -137,11 +136,10 @@ public final class NetworkController {
   /** The gateways that the engine reports for a Weft network, as last listed. Thread-safe. */
   public List<InetAddress> gatewaysOf(String networkId) {
     return gateways.entrySet().stream()
-        .filter(
-            docker ->
-                Optional.ofNullable(bindings.all().get(docker.getKey()))
-                    .filter(binding -> binding.networkId().equals(networkId))
-                    .isPresent())
+        .filter(docker ->
+            Optional.ofNullable(bindings.all().get(docker.getKey()))
+                .filter(binding -> binding.networkId().equals(networkId))
+                .isPresent())
         .flatMap(docker -> docker.getValue().stream())
         .map(IpAddress::toInetAddress)
         .toList();
@@ -151,13 +149,12 @@ public final class NetworkController {
   public void problems(Consumer<Problem> report) {
     problems.entrySet().stream()
         .findFirst()
-        .ifPresent(
-            failure ->
-                report.accept(
-                    Problem.warn(
-                        "docker-network-failed",
-                        "Docker network '%s': %s".formatted(failure.getKey(), failure.getValue()),
-                        "'weft events' lists every such network")));
+        .ifPresent(failure ->
+            report.accept(
+                Problem.warn(
+                    "docker-network-failed",
+                    "Docker network '%s': %s".formatted(failure.getKey(), failure.getValue()),
+                    "'weft events' lists every such network")));
   }
 
   /** Binds the engine's networks to Weft's, creating those that users asked for. */
@@ -213,11 +210,10 @@ public final class NetworkController {
     if (binding == null && docker.isMirror()) {
       Optional<Network> network =
           named(docker.name())
-              .filter(
-                  n ->
-                      n.kind() != NetworkKind.POOL
-                          && n.subnets().equals(docker.subnets())
-                          && n.ranges().equals(docker.addressRanges()));
+              .filter(n ->
+                  n.kind() != NetworkKind.POOL
+                      && n.subnets().equals(docker.subnets())
+                      && n.ranges().equals(docker.addressRanges()));
       if (network.isPresent()) {
         bindings.set(
             docker.id(),
@@ -291,10 +287,9 @@ public final class NetworkController {
   /** The network whose subnet is the pool's range, or that has the pool's subnet and range. */
   public Optional<Network> withRange(Pool pool) {
     return withSubnet(pool.range())
-        .or(
-            () ->
-                withSubnet(pool.subnet())
-                    .filter(n -> n.ranges().within(pool.subnet()).equals(pool.range())));
+        .or(() ->
+            withSubnet(pool.subnet())
+                .filter(n -> n.ranges().within(pool.subnet()).equals(pool.range())));
   }
 
   public Optional<Network> named(String name) {

@@ -181,11 +181,10 @@ public record UserNetworks(ControlPlane control, AutomaticSubnets subnets) {
     return registry.owners().containsKey(ResourceId.network(network.name()))
         || registry.policyIndex().networksWithAudited().contains(network.name())
         || registry.services().stream()
-            .anyMatch(
-                s ->
-                    s.network().equals(network.name())
-                        && !ResourceId.LABELS.equals(
-                            registry.owners().get(ResourceId.service(s.name()))))
+            .anyMatch(s ->
+                s.network().equals(network.name())
+                    && !ResourceId.LABELS.equals(
+                        registry.owners().get(ResourceId.service(s.name()))))
         || registry.routes().values().stream()
             .anyMatch(route -> route.network().equals(network.name()))
         || registry.leases().stream()

@@ -46,25 +46,22 @@ final class BindingGuard {
     return details
         .at("/NetworkSettings/Ports")
         .propertyStream()
-        .filter(
-            port ->
-                details
-                    .at("/HostConfig/PortBindings")
-                    .path(port.getKey())
-                    .findValuesAsString("HostIp")
-                    .stream()
-                    .noneMatch(BindingGuard::isWildcard))
-        .flatMap(
-            port ->
-                port.getValue()
-                    .valueStream()
-                    .filter(binding -> isWildcard(binding.path("HostIp").asString("")))
-                    .map(
-                        binding ->
-                            PortRange.parse(
-                                port.getKey().replaceFirst(".*/", "")
-                                    + "/"
-                                    + binding.path("HostPort").asString(""))));
+        .filter(port ->
+            details
+                .at("/HostConfig/PortBindings")
+                .path(port.getKey())
+                .findValuesAsString("HostIp")
+                .stream()
+                .noneMatch(BindingGuard::isWildcard))
+        .flatMap(port ->
+            port.getValue()
+                .valueStream()
+                .filter(binding -> isWildcard(binding.path("HostIp").asString("")))
+                .map(binding ->
+                    PortRange.parse(
+                        port.getKey().replaceFirst(".*/", "")
+                            + "/"
+                            + binding.path("HostPort").asString(""))));
   }
 
   static boolean isWildcard(String address) {

@@ -84,10 +84,9 @@ record BridgeSettings(Map<String, String> defaults, JsonNode existing) {
     Stream<String> unsupported =
         wanted.entrySet().stream()
             .map(option -> option.toString().replace(PREFIX, ""))
-            .filter(
-                option ->
-                    option.matches(
-                        "host_ipv[46]=.+|bridge.gateway_mode_ipv[46]=(?!nat).+|bridge.enable_ip_masquerade=(?i:0|f|false)"));
+            .filter(option ->
+                option.matches(
+                    "host_ipv[46]=.+|bridge.gateway_mode_ipv[46]=(?!nat).+|bridge.enable_ip_masquerade=(?i:0|f|false)"));
     String mtu = wanted.getOrDefault(MTU, "");
     return new OutboundSettings(
         wanted.getOrDefault(BINDING, ""),

@@ -81,12 +81,11 @@ public final class DefaultRoutes implements AutoCloseable {
       try {
         naming(network)
             .docker()
-            .ifPresent(
-                rule -> {
-                  throw refused(
-                      "Weft's gateway would bypass the rule '%s'; add the same rule for wfb+"
-                          .formatted(rule));
-                });
+            .ifPresent(rule -> {
+              throw refused(
+                  "Weft's gateway would bypass the rule '%s'; add the same rule for wfb+"
+                      .formatted(rule));
+            });
         check(network);
         return route(owner, network, routesIpv6(request));
       } catch (ApiException e) {
@@ -158,10 +157,9 @@ public final class DefaultRoutes implements AutoCloseable {
 
   private List<IpAddress> route(Owner owner, Network network, boolean ipv6) {
     CompletableFuture<LocalEndpoint> pending =
-        control.step(
-            reply ->
-                new EndpointRequest.SetGateway(
-                    EndpointIds.next(), network, role -> role.withDocker(true), reply));
+        control.step(reply ->
+            new EndpointRequest.SetGateway(
+                EndpointIds.next(), network, role -> role.withDocker(true), reply));
     LocalEndpoint gateway =
         ControlPlane.await(
                 pending
@@ -217,11 +215,10 @@ public final class DefaultRoutes implements AutoCloseable {
           .filter(
               n -> n.kind() == NetworkKind.OVERLAY && n.dockerInterfaces() != DockerInterfaces.ONE)
           .stream()
-          .flatMap(
-              network ->
-                  Stream.concat(
-                      missed(network, endpoint.usesDockerGateway()),
-                      rules.unreadable().map(DefaultRoutes::unreadable).stream()))
+          .flatMap(network ->
+              Stream.concat(
+                  missed(network, endpoint.usesDockerGateway()),
+                  rules.unreadable().map(DefaultRoutes::unreadable).stream()))
           .forEach(problem -> problems.putIfAbsent(problem.code(), problem));
     }
     found = List.copyOf(problems.values());
@@ -237,13 +234,12 @@ public final class DefaultRoutes implements AutoCloseable {
         match.weft().stream().map(rule -> missedByRouter(network, rule, onGateway)),
         match.docker().stream()
             .filter(_ -> onGateway)
-            .map(
-                rule ->
-                    Problem.warn(
-                        "docker-firewall-bypassed",
-                        "the rule '%s' does not cover the containers on '%s' that use Weft's gateway"
-                            .formatted(rule, network.name()),
-                        "add the same rule for wfb+, or restart the containers")));
+            .map(rule ->
+                Problem.warn(
+                    "docker-firewall-bypassed",
+                    "the rule '%s' does not cover the containers on '%s' that use Weft's gateway"
+                        .formatted(rule, network.name()),
+                    "add the same rule for wfb+, or restart the containers")));
   }
 
   private static Problem missedByRouter(Network network, String rule, boolean onGateway) {

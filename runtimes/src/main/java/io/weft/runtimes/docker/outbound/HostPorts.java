@@ -128,20 +128,18 @@ public final class HostPorts implements AutoCloseable {
   private Stream<Problem> outdated(NatFamilies engine) {
     return control.ownedBy(Owner.Kind.DOCKER).stream()
         .filter(LocalEndpoint::usesDockerGateway)
-        .filter(
-            endpoint -> {
-              NatFamilies own = endpoint.options().nat();
-              return (own.ipv4() && !engine.ipv4())
-                  || (own.ipv6() && !engine.ipv6() && hasIpv6(endpoint));
-            })
+        .filter(endpoint -> {
+          NatFamilies own = endpoint.options().nat();
+          return (own.ipv4() && !engine.ipv4())
+              || (own.ipv6() && !engine.ipv6() && hasIpv6(endpoint));
+        })
         .limit(1)
-        .map(
-            endpoint ->
-                Problem.warn(
-                    "docker-defaults-ignored",
-                    "the engine has iptables or ip6tables off, but '%s' still has NAT, which bypasses the host's INPUT rules"
-                        .formatted(endpoint.record().name()),
-                    "restart that container"));
+        .map(endpoint ->
+            Problem.warn(
+                "docker-defaults-ignored",
+                "the engine has iptables or ip6tables off, but '%s' still has NAT, which bypasses the host's INPUT rules"
+                    .formatted(endpoint.record().name()),
+                "restart that container"));
   }
 
   private static boolean hasIpv6(LocalEndpoint endpoint) {
@@ -236,14 +234,13 @@ public final class HostPorts implements AutoCloseable {
 
   private void forward(LocalEndpoint endpoint, List<PortMapping> mappings) {
     ControlPlane.await(
-        control.<LocalEndpoint>step(
-            reply ->
-                new EndpointRequest.UseGateway(
-                    endpoint.owner(),
-                    endpoint.options().ipv4Only(),
-                    endpoint.options().nat(),
-                    mappings,
-                    reply)));
+        control.<LocalEndpoint>step(reply ->
+            new EndpointRequest.UseGateway(
+                endpoint.owner(),
+                endpoint.options().ipv4Only(),
+                endpoint.options().nat(),
+                mappings,
+                reply)));
   }
 
   /**
@@ -354,11 +351,10 @@ public final class HostPorts implements AutoCloseable {
   private List<HostPort> restoreReservations() {
     List<Reservation> wanted =
         control.ownedBy(Owner.Kind.DOCKER).stream()
-            .flatMap(
-                e ->
-                    e.options().portMappings().stream()
-                        .filter(m -> !isProxied(e, m))
-                        .map(m -> new Reservation(e.owner(), m)))
+            .flatMap(e ->
+                e.options().portMappings().stream()
+                    .filter(m -> !isProxied(e, m))
+                    .map(m -> new Reservation(e.owner(), m)))
             .toList();
     Set<Reservation> kept = Set.copyOf(wanted);
     releaseIf(reservation -> !kept.contains(reservation));

@@ -87,29 +87,27 @@ final class OperatorRules implements AutoCloseable {
         .forEach(rule -> parsed.put(rule, RuleText.parse(rule.chain, rule.text, network, bridge)));
     Set<List<Object>> forWeft = new HashSet<>();
     Set<List<Object>> forDocker = new HashSet<>();
-    parsed.forEach(
-        (rule, text) -> {
-          forWeft.add(List.of(text.rest(), text.weft()));
-          if (!rule.late) {
-            forDocker.add(List.of(text.rest(), text.docker()));
-          }
-        });
+    parsed.forEach((rule, text) -> {
+      forWeft.add(List.of(text.rest(), text.weft()));
+      if (!rule.late) {
+        forDocker.add(List.of(text.rest(), text.docker()));
+      }
+    });
     List<Rule> named = new ArrayList<>();
     List<Rule> dockersDrops = new ArrayList<>();
-    parsed.forEach(
-        (rule, text) -> {
-          if (isInWeftZone(rule)
-              || (RuleText.isOneSided(text.weft(), text.docker())
-                  && !forDocker.contains(List.of(text.rest(), text.weft())))) {
-            named.add(rule);
-          } else if (drops(rule)
-              && !rule.late
-              && !rule.text.contains("! -i")
-              && RuleText.isOneSided(text.docker(), text.weft())
-              && !forWeft.contains(List.of(text.rest(), text.docker()))) {
-            dockersDrops.add(rule);
-          }
-        });
+    parsed.forEach((rule, text) -> {
+      if (isInWeftZone(rule)
+          || (RuleText.isOneSided(text.weft(), text.docker())
+              && !forDocker.contains(List.of(text.rest(), text.weft())))) {
+        named.add(rule);
+      } else if (drops(rule)
+          && !rule.late
+          && !rule.text.contains("! -i")
+          && RuleText.isOneSided(text.docker(), text.weft())
+          && !forWeft.contains(List.of(text.rest(), text.docker()))) {
+        dockersDrops.add(rule);
+      }
+    });
     Optional<Rule> gravest = named.stream().min(Comparator.comparing(rule -> !drops(rule)));
     return new Match(
         gravest.map(Rule::description),
@@ -142,10 +140,8 @@ final class OperatorRules implements AutoCloseable {
     unreadable = dump.unreadable();
     if (!unreadable.isEmpty()) { // its rules likely still apply
       rules.stream()
-          .filter(
-              old ->
-                  !old.chain.isEmpty()
-                      && found.stream().noneMatch(now -> now.chain.equals(old.chain)))
+          .filter(old ->
+              !old.chain.isEmpty() && found.stream().noneMatch(now -> now.chain.equals(old.chain)))
           .toList()
           .forEach(found::add);
     }

@@ -101,11 +101,10 @@ public final class RouterController implements AutoCloseable {
 
   /** Handles a Join, so that little is left to do once Docker has added the uplink. */
   public synchronized void joined(LocalEndpoint endpoint) {
-    attempt(
-        () -> {
-          aliases.remove(endpoint.record().networkId());
-          member(endpoint, this::overlayOf).ifPresent(member -> router.prepare(member.leg()));
-        });
+    attempt(() -> {
+      aliases.remove(endpoint.record().networkId());
+      member(endpoint, this::overlayOf).ifPresent(member -> router.prepare(member.leg()));
+    });
   }
 
   /**
@@ -145,15 +144,14 @@ public final class RouterController implements AutoCloseable {
    * Handles Leave, while the interface is still there. Another network may take over the way out.
    */
   public synchronized void left(String netns) {
-    attempt(
-        () -> {
-          List<Member> remaining = members(netns::equals).getOrDefault(netns, List.of());
-          if (remaining.isEmpty() || !SandboxPaths.isNamespace(netns)) {
-            router.remove(netns);
-          } else {
-            router.update(Map.of(netns, remaining));
-          }
-        });
+    attempt(() -> {
+      List<Member> remaining = members(netns::equals).getOrDefault(netns, List.of());
+      if (remaining.isEmpty() || !SandboxPaths.isNamespace(netns)) {
+        router.remove(netns);
+      } else {
+        router.update(Map.of(netns, remaining));
+      }
+    });
   }
 
   /**
@@ -161,11 +159,10 @@ public final class RouterController implements AutoCloseable {
    * restores live containers.
    */
   public synchronized void engineStarting() {
-    attempt(
-        () -> {
-          revealed = true;
-          router.reveal(true);
-        });
+    attempt(() -> {
+      revealed = true;
+      router.reveal(true);
+    });
   }
 
   /**
@@ -186,17 +183,16 @@ public final class RouterController implements AutoCloseable {
         attached.keySet().stream()
             .filter(netns -> !Objects.equals(attached.get(netns), before.get(netns)))
             .toList();
-    attempt(
-        () -> {
-          if (revealed && table.complete()) {
-            revealed = false;
-            router.reveal(false);
-          }
-          update(
-              changed.stream()
-                  .filter(netns -> before.containsKey(netns) || !members(netns::equals).isEmpty())
-                  .toList());
-        });
+    attempt(() -> {
+      if (revealed && table.complete()) {
+        revealed = false;
+        router.reveal(false);
+      }
+      update(
+          changed.stream()
+              .filter(netns -> before.containsKey(netns) || !members(netns::equals).isEmpty())
+              .toList());
+    });
   }
 
   /**
@@ -208,21 +204,20 @@ public final class RouterController implements AutoCloseable {
       return;
     }
     failure = "";
-    attempt(
-        () -> {
-          aliases.clear();
-          Map<String, List<Member>> all = members(_ -> true);
-          router.known().stream()
-              .filter(netns -> !all.containsKey(netns) || !SandboxPaths.isNamespace(netns))
-              .forEach(router::remove);
-          Set<String> served = router.served();
-          update(
-              all.keySet().stream()
-                  .filter(netns -> !served.contains(netns) || router.failures().containsKey(netns))
-                  .toList());
-          router.audit(
-              all.values().stream().flatMap(List::stream).map(Member::leg).distinct().toList());
-        });
+    attempt(() -> {
+      aliases.clear();
+      Map<String, List<Member>> all = members(_ -> true);
+      router.known().stream()
+          .filter(netns -> !all.containsKey(netns) || !SandboxPaths.isNamespace(netns))
+          .forEach(router::remove);
+      Set<String> served = router.served();
+      update(
+          all.keySet().stream()
+              .filter(netns -> !served.contains(netns) || router.failures().containsKey(netns))
+              .toList());
+      router.audit(
+          all.values().stream().flatMap(List::stream).map(Member::leg).distinct().toList());
+    });
   }
 
   private boolean takeAudit() {
@@ -295,28 +290,24 @@ public final class RouterController implements AutoCloseable {
     Map<String, String> failures = router.failures();
     return Optional.of(failure)
         .filter(text -> !text.isEmpty())
-        .or(
-            () ->
-                (failures.isEmpty() ? List.<LocalEndpoint>of() : control.ownedBy(Owner.Kind.DOCKER))
-                    .stream()
-                        // A stopping container takes its namespace with it.
-                        .filter(
-                            endpoint ->
-                                failures.containsKey(endpoint.netns())
-                                    && SandboxPaths.isNamespace(endpoint.netns()))
-                        .map(
-                            endpoint ->
-                                "container "
-                                    + endpoint.record().name()
-                                    + ": "
-                                    + failures.get(endpoint.netns()))
-                        .findFirst())
-        .map(
-            cause ->
-                Problem.warn(
-                    "docker-address-visible",
-                    "the router cannot stand in for containers on docker_gwbridge: " + cause,
-                    "remove the cause, or run 'weft network update NAME --docker-interfaces one' and restart the containers"));
+        .or(() ->
+            (failures.isEmpty() ? List.<LocalEndpoint>of() : control.ownedBy(Owner.Kind.DOCKER))
+                .stream()
+                    // A stopping container takes its namespace with it.
+                    .filter(endpoint ->
+                        failures.containsKey(endpoint.netns())
+                            && SandboxPaths.isNamespace(endpoint.netns()))
+                    .map(endpoint ->
+                        "container "
+                            + endpoint.record().name()
+                            + ": "
+                            + failures.get(endpoint.netns()))
+                    .findFirst())
+        .map(cause ->
+            Problem.warn(
+                "docker-address-visible",
+                "the router cannot stand in for containers on docker_gwbridge: " + cause,
+                "remove the cause, or run 'weft network update NAME --docker-interfaces one' and restart the containers"));
   }
 
   /** Deletes the router, as this host has left its cluster. */
@@ -336,9 +327,8 @@ public final class RouterController implements AutoCloseable {
     for (LocalEndpoint endpoint : control.ownedBy(Owner.Kind.DOCKER)) {
       if (!endpoint.netns().isEmpty() && namespaces.test(endpoint.netns())) {
         member(endpoint, e -> overlays.computeIfAbsent(e.record().networkId(), _ -> overlayOf(e)))
-            .ifPresent(
-                member ->
-                    found.computeIfAbsent(endpoint.netns(), _ -> new ArrayList<>()).add(member));
+            .ifPresent(member ->
+                found.computeIfAbsent(endpoint.netns(), _ -> new ArrayList<>()).add(member));
       }
     }
     return found;
@@ -349,15 +339,14 @@ public final class RouterController implements AutoCloseable {
     return Optional.of(endpoint)
         .filter(LocalEndpoint::mayUseDockerRouter)
         .flatMap(overlay)
-        .map(
-            network ->
-                new Member(
-                    new Leg(
-                        network.vni(),
-                        network.subnets(),
-                        aliases.computeIfAbsent(network.id(), _ -> aliasesOf(network))),
-                    endpoint.record().mac(),
-                    endpoint.record().ips()));
+        .map(network ->
+            new Member(
+                new Leg(
+                    network.vni(),
+                    network.subnets(),
+                    aliases.computeIfAbsent(network.id(), _ -> aliasesOf(network))),
+                endpoint.record().mac(),
+                endpoint.record().ips()));
   }
 
   private Optional<Network> overlayOf(LocalEndpoint endpoint) {

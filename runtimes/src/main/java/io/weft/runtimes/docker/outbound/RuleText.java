@@ -64,34 +64,30 @@ record RuleText(List<String> rest, Set<String> weft, Set<String> docker) {
   private static boolean namesDocker(String word, List<IpPrefix> bridge, boolean source) {
     return word.matches("docker(_gwbridge|[+*])")
         || prefix(word).stream()
-            .anyMatch(
-                named ->
-                    source
-                        ? bridge.stream().anyMatch(named::contains)
-                        : bridge.contains(named) && !POOLS.contains(named));
+            .anyMatch(named ->
+                source
+                    ? bridge.stream().anyMatch(named::contains)
+                    : bridge.contains(named) && !POOLS.contains(named));
   }
 
   /** A wider range counts only as a source. As a destination, it usually stands for a LAN. */
   private static boolean namesWeft(String word, Network network, boolean source) {
     return word.matches("wfb?[+*]|wfb" + network.vni())
         || prefix(word).stream()
-            .anyMatch(
-                named ->
-                    network.subnets().stream()
-                        .anyMatch(
-                            subnet ->
-                                subnet.contains(named) || (source && named.contains(subnet))));
+            .anyMatch(named ->
+                network.subnets().stream()
+                    .anyMatch(
+                        subnet -> subnet.contains(named) || (source && named.contains(subnet))));
   }
 
   private static Optional<IpPrefix> prefix(String word) {
     try {
       return Optional.of(word)
           .filter(ADDRESS.asMatchPredicate())
-          .map(
-              text ->
-                  text.contains("/")
-                      ? Pool.cidr(text)
-                      : IpPrefix.host(Pool.address(text).toInetAddress()));
+          .map(text ->
+              text.contains("/")
+                  ? Pool.cidr(text)
+                  : IpPrefix.host(Pool.address(text).toInetAddress()));
     } catch (IllegalArgumentException _) {
       return Optional.empty(); // such as a MAC address
     }

@@ -304,18 +304,17 @@ public final class IpamDriver {
     Owner owner = new Owner(Owner.Kind.DOCKER_IPAM, pool.id(), id);
     Families family = pool.range().isIpv6() ? Families.IPV6 : Families.IPV4;
     return ControlPlane.await(
-        control.<LocalEndpoint>step(
-            reply ->
-                new EndpointRequest.Allocate(
-                    owner,
-                    id,
-                    network.name(),
-                    family,
-                    wanted,
-                    null,
-                    former,
-                    Metadata.anonymous(id),
-                    reply)));
+        control.<LocalEndpoint>step(reply ->
+            new EndpointRequest.Allocate(
+                owner,
+                id,
+                network.name(),
+                family,
+                wanted,
+                null,
+                former,
+                Metadata.anonymous(id),
+                reply)));
   }
 
   /**

@@ -152,13 +152,12 @@ public final class NetworkDriver {
     // On a repeated call the owner itself holds the addresses.
     List<Owner> allocations =
         ips.stream()
-            .map(
-                ip ->
-                    held.stream()
-                        .filter(e -> e.record().ips().contains(ip))
-                        .map(LocalEndpoint::owner)
-                        .findFirst()
-                        .orElse(owner))
+            .map(ip ->
+                held.stream()
+                    .filter(e -> e.record().ips().contains(ip))
+                    .map(LocalEndpoint::owner)
+                    .findFirst()
+                    .orElse(owner))
             .toList();
     String macText = given.path("MacAddress").asString("");
     MacAddress mac = macText.isEmpty() ? null : unusedMac(macText, networkId, ips);
@@ -167,16 +166,15 @@ public final class NetworkDriver {
     String peer = DeviceNames.DOCKER_PEER + owner.id().substring(0, DeviceNames.ENDPOINT_DIGITS);
     LocalEndpoint created =
         ControlPlane.await(
-            control.<LocalEndpoint>step(
-                reply ->
-                    new EndpointRequest.Create(
-                        owner,
-                        allocations,
-                        mac,
-                        "",
-                        peer,
-                        new EndpointOptions(true, false, options.allowed()),
-                        reply)));
+            control.<LocalEndpoint>step(reply ->
+                new EndpointRequest.Create(
+                    owner,
+                    allocations,
+                    mac,
+                    "",
+                    peer,
+                    new EndpointOptions(true, false, options.allowed()),
+                    reply)));
     attachments.put(owner, options);
     ObjectNode response = Engine.JSON.createObjectNode();
     if (mac == null) { // Docker refuses a response that repeats what it gave

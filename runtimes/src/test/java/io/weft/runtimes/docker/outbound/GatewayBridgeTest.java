@@ -74,11 +74,10 @@ class GatewayBridgeTest {
       engine.add(json(OUTDATED));
       var namesAfterJoin = new CompletableFuture<List<String>>();
       Thread joining =
-          new Thread(
-              () -> {
-                subscribed.admit(join);
-                namesAfterJoin.complete(engine.names());
-              });
+          new Thread(() -> {
+            subscribed.admit(join);
+            namesAfterJoin.complete(engine.names());
+          });
       engine.onRequest =
           _ -> {
             if (!engine.names().contains(BridgeSettings.NAME)) {

@@ -92,26 +92,23 @@ class OperatorRulesTest {
   }
 
   private void sh(String script) {
-    host.call(
-        () -> {
-          Process process =
-              Programs.command("sh", "-ec", FUNCTIONS + script).redirectErrorStream(true).start();
-          String output =
-              new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-          return assertThat(process.waitFor()).as(output).isZero();
-        });
+    host.call(() -> {
+      Process process =
+          Programs.command("sh", "-ec", FUNCTIONS + script).redirectErrorStream(true).start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return assertThat(process.waitFor()).as(output).isZero();
+    });
   }
 
   private OperatorRules.Match match(String script, boolean engineMasquerades) {
     sh(script);
-    return host.call(
-        () -> {
-          try (OperatorRules rules = new OperatorRules()) {
-            OperatorRules.Match match = rules.naming(NETWORK, engineMasquerades);
-            assertThat(rules.unreadable()).isEmpty();
-            return match;
-          }
-        });
+    return host.call(() -> {
+      try (OperatorRules rules = new OperatorRules()) {
+        OperatorRules.Match match = rules.naming(NETWORK, engineMasquerades);
+        assertThat(rules.unreadable()).isEmpty();
+        return match;
+      }
+    });
   }
 
   @Test

@@ -251,10 +251,9 @@ public final class KeyHistory<S> implements ClientHistory {
           case UPDATE -> true;
           case WRITE ->
               entries.values().stream()
-                  .anyMatch(
-                      other ->
-                          other.access == Access.UPDATE
-                              || entry.next.apply(initial).equals(other.result));
+                  .anyMatch(other ->
+                      other.access == Access.UPDATE
+                          || entry.next.apply(initial).equals(other.result));
         };
   }
 

@@ -130,10 +130,8 @@ public final class TrafficChecker implements Checker {
     void checkLoss(String invariant) {
       int[] slots =
           IntStream.range(0, talk.sent().size())
-              .filter(
-                  slot ->
-                      talk.lost(slot) > 0
-                          && !explained(faults, talk.nanos(slot), talk.nanos(slot + 1)))
+              .filter(slot ->
+                  talk.lost(slot) > 0 && !explained(faults, talk.nanos(slot), talk.nanos(slot + 1)))
               .toArray();
       if (slots.length > 0) {
         long lost = IntStream.of(slots).mapToLong(talk::lost).sum();
@@ -228,11 +226,10 @@ public final class TrafficChecker implements Checker {
       }
       return (steady == null || fromNanos < steady)
           && causes.stream()
-              .anyMatch(
-                  fault ->
-                      fault.comesBetween(talk.from(), talk.to())
-                          && untilNanos > fault.fromNanos() - IN_FLIGHT_NANOS
-                          && fromNanos <= recoveredNanos(fault.untilNanos()));
+              .anyMatch(fault ->
+                  fault.comesBetween(talk.from(), talk.to())
+                      && untilNanos > fault.fromNanos() - IN_FLIGHT_NANOS
+                      && fromNanos <= recoveredNanos(fault.untilNanos()));
     }
 
     /**

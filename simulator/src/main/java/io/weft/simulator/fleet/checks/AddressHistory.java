@@ -129,11 +129,9 @@ public final class AddressHistory {
     if (calls == 0 || fleet.world().halted()) {
       return;
     }
-    excuse(
-        each ->
-            (fleet.disruptions().silenced().contains(each.host().identity())
-                    && !each.host().running())
-                || monitor.truth().view().networkById(each.endpoint().networkId()).isEmpty());
+    excuse(each ->
+        (fleet.disruptions().silenced().contains(each.host().identity()) && !each.host().running())
+            || monitor.truth().view().networkById(each.endpoint().networkId()).isEmpty());
     int readers = fleet.scenario().expect().checks("INV-MEM-5") ? READERS : 0;
     for (FleetHost host : fleet.running().stream().limit(readers).toList()) {
       HostCore core = host.core();
@@ -170,11 +168,10 @@ public final class AddressHistory {
     ObjectNode view = JSON.objectNode().put("network", network).put("observer", observer);
     ArrayNode endpoints = view.putArray("endpoints");
     core.liveEndpoints()
-        .forEach(
-            (owner, owned) ->
-                owned.stream()
-                    .filter(endpoint -> endpoint.networkId().equals(network))
-                    .forEach(endpoint -> endpoints.add(json(owner, endpoint))));
+        .forEach((owner, owned) ->
+            owned.stream()
+                .filter(endpoint -> endpoint.networkId().equals(network))
+                .forEach(endpoint -> endpoints.add(json(owner, endpoint))));
     ArrayNode leases = view.putArray("leases");
     for (Lease lease : core.registry().leases()) {
       if (lease.networkId().equals(network) && lease.state() == LeaseState.LEASED) {

@@ -114,10 +114,9 @@ final class DeletionMonitor {
 
     shownBy(host)
         .look(now, existing, owner -> isFinal(core, owner))
-        .ifPresent(
-            id ->
-                fleet
-                    .findings()
-                    .violated("INV-SYN-2", host, "shows deleted endpoint " + id + " again"));
+        .ifPresent(id ->
+            fleet
+                .findings()
+                .violated("INV-SYN-2", host, "shows deleted endpoint " + id + " again"));
   }
 }

@@ -37,12 +37,11 @@ final class DnsChecker {
     for (EndpointRecord endpoint : live) {
       core.registry()
           .networkById(endpoint.networkId())
-          .ifPresent(
-              network ->
-                  expected
-                      .computeIfAbsent(
-                          endpoint.name() + "." + network.name(), _ -> new LinkedHashSet<>())
-                      .addAll(endpoint.ips().stream().map(ZoneRecord.Address::new).toList()));
+          .ifPresent(network ->
+              expected
+                  .computeIfAbsent(
+                      endpoint.name() + "." + network.name(), _ -> new LinkedHashSet<>())
+                  .addAll(endpoint.ips().stream().map(ZoneRecord.Address::new).toList()));
     }
     Zone zone = zone(host, core);
     return expected.keySet().stream()

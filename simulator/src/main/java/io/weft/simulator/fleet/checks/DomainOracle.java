@@ -38,10 +38,9 @@ final class DomainOracle {
 
   boolean mayResolve(String name) {
     return revisions.stream()
-        .anyMatch(
-            rules ->
-                rules.stream().allMatch(rule -> rule.domains().isEmpty())
-                    || rules.stream().anyMatch(rule -> lists(rule, name)));
+        .anyMatch(rules ->
+            rules.stream().allMatch(rule -> rule.domains().isEmpty())
+                || rules.stream().anyMatch(rule -> lists(rule, name)));
   }
 
   /** The ports that some revision allows to an address that was received for these names. */
@@ -49,12 +48,10 @@ final class DomainOracle {
     return ports(
         revisions.stream()
             .flatMap(List::stream)
-            .filter(
-                rule ->
-                    rule.domains().isEmpty()
-                        ? rule.peers() == null
-                            && (rule.cidr() == null || within(rule.cidr(), address))
-                        : names.stream().anyMatch(name -> opens(rule, name, address))));
+            .filter(rule ->
+                rule.domains().isEmpty()
+                    ? rule.peers() == null && (rule.cidr() == null || within(rule.cidr(), address))
+                    : names.stream().anyMatch(name -> opens(rule, name, address))));
   }
 
   /** The ports that an answer opens under every revision. */

@@ -121,10 +121,9 @@ public final class FeatureMonitor implements Probes {
         switch (probe) {
           case HostProbe.Ping ping ->
               containers.on(fleet.host(from)).stream()
-                  .anyMatch(
-                      c ->
-                          c.order.netns().equals(ping.netns())
-                              && trips.responder(c, IpAddress.of(ping.target())).isPresent());
+                  .anyMatch(c ->
+                      c.order.netns().equals(ping.netns())
+                          && trips.responder(c, IpAddress.of(ping.target())).isPresent());
           case HostProbe.Ports ports -> {
             int to = fleet.fabric().addressing().hostAt(from, ports.address());
             yield to != 0 && !fleet.host(to).machineOff() && fleet.fabric().tcpPasses(from, to);

@@ -65,13 +65,10 @@ final class FrameMonitor {
   /** Sends a frame along each watched path. */
   void look() {
     long now = fleet.world().nowNanos();
-    watched.removeIf(
-        w ->
-            untilNanos.getOrDefault(w.stopped().number, 0L) < now
-                || ways.hasEnded(w.frames().way(), "INV-NET-4"));
-    watched.forEach(
-        w ->
-            w.frames()
-                .check("INV-NET-4", "since the agent of host " + w.stopped().number + " exited"));
+    watched.removeIf(w ->
+        untilNanos.getOrDefault(w.stopped().number, 0L) < now
+            || ways.hasEnded(w.frames().way(), "INV-NET-4"));
+    watched.forEach(w ->
+        w.frames().check("INV-NET-4", "since the agent of host " + w.stopped().number + " exited"));
   }
 }

@@ -209,13 +209,12 @@ public final class FrameWays {
    */
   private boolean isLeased(FleetHost host, EndpointRecord endpoint) {
     return endpoint.ips().stream()
-        .allMatch(
-            ip ->
-                truth
-                    .view()
-                    .leaseAt(endpoint.networkId(), IpAddress.of(ip))
-                    .filter(lease -> lease.holder().equals(host.identity()))
-                    .isPresent());
+        .allMatch(ip ->
+            truth
+                .view()
+                .leaseAt(endpoint.networkId(), IpAddress.of(ip))
+                .filter(lease -> lease.holder().equals(host.identity()))
+                .isPresent());
   }
 
   boolean isMember(FleetHost host) {

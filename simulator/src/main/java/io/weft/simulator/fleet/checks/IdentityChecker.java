@@ -40,13 +40,12 @@ final class IdentityChecker {
     Grants before = latest.put(host.number, grants);
     grants
         .svids()
-        .forEach(
-            (name, svid) -> {
-              Grants.Svid old = before == null ? null : before.svids().get(name);
-              if (old != null && !old.credential().equals(svid.credential())) {
-                fleet.findings().mark("svid-renewed");
-              }
-            });
+        .forEach((name, svid) -> {
+          Grants.Svid old = before == null ? null : before.svids().get(name);
+          if (old != null && !old.credential().equals(svid.credential())) {
+            fleet.findings().mark("svid-renewed");
+          }
+        });
     grants
         .endpoints()
         .forEach((id, grant) -> containers.byId(id).ifPresent(c -> checkGrant(host, c, grant)));

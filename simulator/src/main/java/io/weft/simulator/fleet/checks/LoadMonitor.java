@@ -50,10 +50,8 @@ public final class LoadMonitor {
         scenario.expect().checks(INVARIANT)
             && scenario.latecomers().isEmpty()
             && scenario.faults().stream()
-                .noneMatch(
-                    f ->
-                        f.effect() instanceof Effect.Upgrade upgrade
-                            && !upgrade.config().isEmpty());
+                .noneMatch(f ->
+                    f.effect() instanceof Effect.Upgrade upgrade && !upgrade.config().isEmpty());
     builtNanos =
         Stream.of(Work.Attach.class, Work.CreateService.class, Work.SetVoters.class)
             .<Work>flatMap(kind -> scenario.steps(kind).stream())

@@ -39,10 +39,9 @@ public final class OutageMarks {
   private boolean isOffline(FleetHost host) {
     return fleet.hosts().stream()
         .filter(other -> other != host)
-        .noneMatch(
-            other ->
-                fleet.fabric().tcpPasses(host.number, other.number)
-                    || fleet.fabric().udpPasses(host.number, other.number));
+        .noneMatch(other ->
+            fleet.fabric().tcpPasses(host.number, other.number)
+                || fleet.fabric().udpPasses(host.number, other.number));
   }
 
   /** Called as a full disk gets space again. */

@@ -116,11 +116,10 @@ final class RelayMonitor {
     Map<FleetHost, FleetHost> components = graph.components(members);
     return pairs.stream()
         .filter(pair -> components.get(pair.from()) == components.get(pair.to()))
-        .filter(
-            pair ->
-                reachable
-                    .computeIfAbsent(pair.from(), from -> graph.reachable(from, members))
-                    .contains(pair.to()))
+        .filter(pair ->
+            reachable
+                .computeIfAbsent(pair.from(), from -> graph.reachable(from, members))
+                .contains(pair.to()))
         .limit(MAX_PAIRS)
         .toList();
   }

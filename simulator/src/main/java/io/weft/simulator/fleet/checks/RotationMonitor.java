@@ -77,9 +77,8 @@ final class RotationMonitor {
     return containers
         .byId(way.receiver().endpointId())
         .filter(receiver -> receiver.owners.size() > 1)
-        .filter(
-            receiver ->
-                ways.exemptions().mayMissUpdate(way.from(), way.to(), receiver.attachedNanos))
+        .filter(receiver ->
+            ways.exemptions().mayMissUpdate(way.from(), way.to(), receiver.attachedNanos))
         .isPresent();
   }
 

@@ -103,11 +103,10 @@ public final class Services {
 
   private Stream<FeatureWork.FailBackends> outagesOf(Container backend) {
     return outages.stream()
-        .filter(
-            o ->
-                o.atMillis() <= nowMillis()
-                    && o.hosts().contains(backend.host.number)
-                    && o.network().equals(backend.order.network()));
+        .filter(o ->
+            o.atMillis() <= nowMillis()
+                && o.hosts().contains(backend.host.number)
+                && o.network().equals(backend.order.network()));
   }
 
   private long nowMillis() {
@@ -116,12 +115,11 @@ public final class Services {
 
   private static @Nullable Service in(RegistryView registry, Work.CreateService work) {
     return registry.services().stream()
-        .filter(
-            s ->
-                s.name().equals(work.name())
-                    && s.network().equals(work.network())
-                    && s.isBalanced()
-                    && spec(work).equals(s.balancing().withSplit(null)))
+        .filter(s ->
+            s.name().equals(work.name())
+                && s.network().equals(work.network())
+                && s.isBalanced()
+                && spec(work).equals(s.balancing().withSplit(null)))
         .findFirst()
         .orElse(null);
   }
@@ -178,14 +176,12 @@ public final class Services {
           .distinct()
           .flatMap(slot -> backendAt(client, slot, work).stream())
           .filter(oracle::withdraws)
-          .map(
-              c ->
-                  new Lapse(
-                      "INV-SVC-1",
-                      view.host(),
-                      List.of(work, oracle, c),
-                      "service %s sends connections to %s, whose share is 0"
-                          .formatted(work.name(), c)))
+          .map(c ->
+              new Lapse(
+                  "INV-SVC-1",
+                  view.host(),
+                  List.of(work, oracle, c),
+                  "service %s sends connections to %s, whose share is 0".formatted(work.name(), c)))
           .forEach(lapses);
     }
     List<Container> healthy =

@@ -21,12 +21,11 @@ final class Shown {
    * @return a deleted endpoint that has reappeared
    */
   Optional<String> look(Map<String, NodeId> now, Set<String> there, Predicate<NodeId> counted) {
-    before.forEach(
-        (id, owner) -> {
-          if (!now.containsKey(id) && !there.contains(id) && counted.test(owner)) {
-            gone.add(id);
-          }
-        });
+    before.forEach((id, owner) -> {
+      if (!now.containsKey(id) && !there.contains(id) && counted.test(owner)) {
+        gone.add(id);
+      }
+    });
     before = now;
     return now.keySet().stream().filter(id -> gone.contains(id) && !there.contains(id)).findFirst();
   }

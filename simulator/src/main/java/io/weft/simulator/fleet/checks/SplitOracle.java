@@ -40,9 +40,8 @@ record SplitOracle(TrafficSplit split) {
     Map<String, Integer> due = new TreeMap<>();
     split
         .shares()
-        .forEach(
-            (value, share) ->
-                due.merge(actual.containsKey(value) ? value : UNLABELLED, share, Integer::sum));
+        .forEach((value, share) ->
+            due.merge(actual.containsKey(value) ? value : UNLABELLED, share, Integer::sum));
     due.keySet().retainAll(actual.keySet());
     double total = due.values().stream().mapToInt(Integer::intValue).sum();
     if (total == 0) {
@@ -51,14 +50,13 @@ record SplitOracle(TrafficSplit split) {
     return actual.entrySet().stream()
         .filter(e -> Math.abs(e.getValue() - due.getOrDefault(e.getKey(), 0) / total) > ROUNDING)
         .findFirst()
-        .map(
-            e ->
-                "with split %s sends %s%% to %s"
-                    .formatted(
-                        split,
-                        Math.rint(e.getValue() * 1_000) / 10,
-                        e.getKey().equals(UNLABELLED)
-                            ? "backends without the label"
-                            : "'" + e.getKey() + "'"));
+        .map(e ->
+            "with split %s sends %s%% to %s"
+                .formatted(
+                    split,
+                    Math.rint(e.getValue() * 1_000) / 10,
+                    e.getKey().equals(UNLABELLED)
+                        ? "backends without the label"
+                        : "'" + e.getKey() + "'"));
   }
 }

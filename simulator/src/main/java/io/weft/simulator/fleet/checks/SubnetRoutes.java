@@ -59,10 +59,8 @@ public final class SubnetRoutes {
           advertisers.remove(host);
           List<GatewayRole.Advertisement> routes = new ArrayList<>(role.routes());
           routes.removeIf(route -> route.subnet().equals(prefix));
-          metric.ifPresent(
-              m ->
-                  routes.add(
-                      new GatewayRole.Advertisement(prefix, m, true, host.wallMillis(), true)));
+          metric.ifPresent(m ->
+              routes.add(new GatewayRole.Advertisement(prefix, m, true, host.wallMillis(), true)));
           return role.withRoutes(routes);
         };
     Consumer<LocalEndpoint> confirmed =
@@ -85,18 +83,16 @@ public final class SubnetRoutes {
   }
 
   void check(Viewpoint view, Consumer<Lapse> lapses) {
-    advertised.forEach(
-        (subnet, advertisers) -> {
-          List<Integer> usable =
-              advertisers.entrySet().stream()
-                  .filter(
-                      e -> view.hosts().contains(e.getKey()) && stands(e.getKey(), e.getValue()))
-                  .map(e -> e.getKey().number)
-                  .toList();
-          if (isRouted(view, subnet, usable, lapses) && usable.size() < advertisers.size()) {
-            fleet.findings().mark("route-outlived-advertiser");
-          }
-        });
+    advertised.forEach((subnet, advertisers) -> {
+      List<Integer> usable =
+          advertisers.entrySet().stream()
+              .filter(e -> view.hosts().contains(e.getKey()) && stands(e.getKey(), e.getValue()))
+              .map(e -> e.getKey().number)
+              .toList();
+      if (isRouted(view, subnet, usable, lapses) && usable.size() < advertisers.size()) {
+        fleet.findings().mark("route-outlived-advertiser");
+      }
+    });
   }
 
   /** A declared route needs a quorum, from which its host learns of it and leases an address. */

@@ -37,14 +37,13 @@ final class WaitingFrames<F> {
   /** Passes each flow whose tunnel has opened, with the ports of its unexpired frames. */
   void release(ObjLongConsumer<F> arrived) {
     new LinkedHashMap<>(waiting)
-        .forEach(
-            (flow, frames) -> {
-              if (isOpen(frames.from(), frames.to())) {
-                waiting.remove(flow);
-                long age = frames.from().monotonicNanos() - frames.sentNanos();
-                arrived.accept(flow, age < HOLD_NANOS ? frames.ports() : 0);
-              }
-            });
+        .forEach((flow, frames) -> {
+          if (isOpen(frames.from(), frames.to())) {
+            waiting.remove(flow);
+            long age = frames.from().monotonicNanos() - frames.sentNanos();
+            arrived.accept(flow, age < HOLD_NANOS ? frames.ports() : 0);
+          }
+        });
   }
 
   private static boolean isOpen(FleetHost from, FleetHost to) {

@@ -137,12 +137,11 @@ final class WorkerMonitor {
       fleet.findings().violated(PEERS, host, "believed a false move");
     }
     core.controller(InstanceController.class)
-        .problems(
-            problem -> {
-              if (problem.message().contains(RogueWorker.COPY.toString())) {
-                fleet.findings().violated(PEERS, host, "yielded to an invented copy");
-              }
-            });
+        .problems(problem -> {
+          if (problem.message().contains(RogueWorker.COPY.toString())) {
+            fleet.findings().violated(PEERS, host, "yielded to an invented copy");
+          }
+        });
     for (FleetHost rogue : rogues) {
       if (core.registry().host(rogue.identity()).isEmpty()) {
         continue; // INV-SEC-7 is relative to the replica

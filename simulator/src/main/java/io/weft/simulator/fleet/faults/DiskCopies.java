@@ -153,11 +153,10 @@ final class DiskCopies {
             .anyMatch(h -> h != original && fleet.fabric().tcpPasses(h.number, original.number));
     return running.stream()
         .filter(host -> !host.paused() && (host != original || reachable))
-        .map(
-            host ->
-                Objects.requireNonNull(host.core())
-                    .controller(InstanceController.class)
-                    .sighting(original.identity()))
+        .map(host ->
+            Objects.requireNonNull(host.core())
+                .controller(InstanceController.class)
+                .sighting(original.identity()))
         .toList();
   }
 }

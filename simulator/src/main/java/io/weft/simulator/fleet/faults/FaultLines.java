@@ -48,11 +48,9 @@ record FaultLines(Fleet fleet, FaultSpec fault, int number) {
         || fleet.hosts().stream().anyMatch(RelayGraph::isGateway)
         || fleet
             .disruptions()
-            .recent(
-                other ->
-                    !other.fault().equals(fault)
-                        && (other.fault().kind().cuts()
-                            || other.is(FaultKind.LOSS, FaultKind.DELAY)));
+            .recent(other ->
+                !other.fault().equals(fault)
+                    && (other.fault().kind().cuts() || other.is(FaultKind.LOSS, FaultKind.DELAY)));
   }
 
   void lifted() {

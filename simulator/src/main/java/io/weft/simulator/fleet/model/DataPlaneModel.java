@@ -62,20 +62,18 @@ final class DataPlaneModel {
   }
 
   void wire(WireOrder order) {
-    later(
-        () -> {
-          String error = host.kernel().attach(order);
-          host.environment().monitor().kernelChanged(host.number());
-          host.put(life, new HostInput.Wired(order.endpointId(), error));
-        });
+    later(() -> {
+      String error = host.kernel().attach(order);
+      host.environment().monitor().kernelChanged(host.number());
+      host.put(life, new HostInput.Wired(order.endpointId(), error));
+    });
   }
 
   void unwire(String endpointId) {
-    later(
-        () -> {
-          host.kernel().detach(endpointId);
-          host.environment().monitor().kernelChanged(host.number());
-          host.put(life, new HostInput.Unwired(endpointId, null));
-        });
+    later(() -> {
+      host.kernel().detach(endpointId);
+      host.environment().monitor().kernelChanged(host.number());
+      host.put(life, new HostInput.Unwired(endpointId, null));
+    });
   }
 }

@@ -159,10 +159,9 @@ public final class FilterModel {
       int vni, MacAddress remote, PolicyDirection direction, IpAddress local) {
     List<FilterPolicy> policies =
         remoteChecks.getOrDefault(vni, List.of()).stream()
-            .filter(
-                p ->
-                    p.direction() == direction
-                        && has(SetNames.remotes(vni, p.group()), remote.octets()))
+            .filter(p ->
+                p.direction() == direction
+                    && has(SetNames.remotes(vni, p.group()), remote.octets()))
             .toList();
     String unconfirmed = SetNames.family(SetNames.peers(vni, FilterNetwork.UNCONFIRMED), false);
     return policies.isEmpty() || !has(unconfirmed, local.toBytes())
@@ -182,14 +181,13 @@ public final class FilterModel {
   private List<Rule> rulesOf(int vni, List<FilterPolicy> policies, @Nullable String localId) {
     return policies.stream()
         .flatMap(policy -> policy.rules().stream())
-        .map(
-            rule ->
-                new Rule(
-                    rule,
-                    rule.groups().stream()
-                        .map(group -> SetNames.family(SetNames.peers(vni, group), false))
-                        .toList(),
-                    granted(vni, rule, localId)))
+        .map(rule ->
+            new Rule(
+                rule,
+                rule.groups().stream()
+                    .map(group -> SetNames.family(SetNames.peers(vni, group), false))
+                    .toList(),
+                granted(vni, rule, localId)))
         .toList();
   }
 

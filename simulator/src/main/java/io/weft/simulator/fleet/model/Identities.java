@@ -116,10 +116,8 @@ public final class Identities {
 
   static ClusterCa successor(ClusterCa current, Instant now) {
     return ofUsualLength(() -> ClusterCa.successor(current.certificate(), now))
-        .filter(
-            next ->
-                current.vouch(CaController.endorsement(next.certificate())).length
-                    == SIGNATURE_BYTES)
+        .filter(next ->
+            current.vouch(CaController.endorsement(next.certificate())).length == SIGNATURE_BYTES)
         .findFirst()
         .orElseThrow();
   }

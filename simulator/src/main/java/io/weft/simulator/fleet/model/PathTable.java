@@ -40,9 +40,8 @@ public final class PathTable {
       Set<InetAddress> planned =
           desired.tunnels().stream().map(DesiredTunnel::peer).collect(Collectors.toSet());
       hops.keySet()
-          .removeIf(
-              peer ->
-                  !desired.formerKeys() || (!planned.contains(peer) && desired.isSettled(peer)));
+          .removeIf(peer ->
+              !desired.formerKeys() || (!planned.contains(peer) && desired.isSettled(peer)));
     }
     for (DesiredTunnel tunnel : desired.tunnels()) {
       if (tunnel.outbound() != null) {

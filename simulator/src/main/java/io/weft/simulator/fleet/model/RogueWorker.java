@@ -347,9 +347,8 @@ public final class RogueWorker implements Controller {
     }
     List<MemberItem> claims =
         Stream.of(victim.generation() + 1, victim.generation() + 3)
-            .map(
-                g ->
-                    new MemberItem(victim.id(), victim.name(), COPY, MemberState.ALIVE, 0, g, null))
+            .map(g ->
+                new MemberItem(victim.id(), victim.name(), COPY, MemberState.ALIVE, 0, g, null))
             .toList();
     var message = new Envelope(null, new Body.News(), claims, List.of());
     cluster.links().send(victim.id(), Channel.GOSSIP, new GossipCodec().encode(message));
@@ -419,11 +418,10 @@ public final class RogueWorker implements Controller {
   private boolean authenticates(NodeId id) {
     return host.peers().stream()
         .map(Machine::core)
-        .anyMatch(
-            core ->
-                core != null
-                    && core.self().id().equals(id)
-                    && core.controller(PeerAccess.class).hasWorkers());
+        .anyMatch(core ->
+            core != null
+                && core.self().id().equals(id)
+                && core.controller(PeerAccess.class).hasWorkers());
   }
 
   private GossipKeyring impostor(NodeId victim) {

@@ -132,9 +132,8 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void engineTask(EngineTask task) {
-    then(
-        () ->
-            engine.run(task, cause -> host.put(life, new HostInput.EngineTaskEnded(task, cause))));
+    then(() ->
+        engine.run(task, cause -> host.put(life, new HostInput.EngineTaskEnded(task, cause))));
   }
 
   @Override
@@ -154,14 +153,13 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void enginePeer(NodeId peer, boolean up) {
-    then(
-        () -> {
-          if (up) {
-            engine.peerUp(peer);
-          } else {
-            engine.peerDown(peer);
-          }
-        });
+    then(() -> {
+      if (up) {
+        engine.peerUp(peer);
+      } else {
+        engine.peerDown(peer);
+      }
+    });
   }
 
   @Override
@@ -173,13 +171,12 @@ final class SimulatedEffects implements HostEffects {
   private void submit(long requestId, byte[] command) {
     engine
         .submit(command)
-        .whenComplete(
-            (result, error) ->
-                host.put(
-                    life,
-                    error == null
-                        ? new HostInput.Submitted(requestId, result)
-                        : new HostInput.SubmitFailed(requestId, EpochEngine.cause(error))));
+        .whenComplete((result, error) ->
+            host.put(
+                life,
+                error == null
+                    ? new HostInput.Submitted(requestId, result)
+                    : new HostInput.SubmitFailed(requestId, EpochEngine.cause(error))));
   }
 
   @Override
@@ -194,21 +191,19 @@ final class SimulatedEffects implements HostEffects {
 
   @Override
   public void probeBackend(ProbeOrder order) {
-    then(
-        () ->
-            host.ask(
-                new ServiceInput.Probed(
-                    order, probes().serves(order.endpointId()) ? null : "connection refused")));
+    then(() ->
+        host.ask(
+            new ServiceInput.Probed(
+                order, probes().serves(order.endpointId()) ? null : "connection refused")));
   }
 
   @Override
   public void probeHost(HostProbe probe) {
-    then(
-        () -> {
-          if (probes().responds(host.number(), probe)) {
-            host.ask(new NameController.Responded(probe));
-          }
-        });
+    then(() -> {
+      if (probes().responds(host.number(), probe)) {
+        host.ask(new NameController.Responded(probe));
+      }
+    });
   }
 
   private Probes probes() {

@@ -18,14 +18,13 @@ final class SimulatedIdentities {
   private SimulatedIdentities() {}
 
   static HostInput install(Machine host, long life) {
-    return new ExtensionSlot.Install(
-        parts ->
-            new IdentityController(
-                parts,
-                host.disk().svids,
-                host.world().random().stream("svid-keys-" + life, host.number()),
-                grants -> save(host, grants),
-                ca -> new WorkloadCa(ca, rootKeys(parts.cluster().replica().view()))));
+    return new ExtensionSlot.Install(parts ->
+        new IdentityController(
+            parts,
+            host.disk().svids,
+            host.world().random().stream("svid-keys-" + life, host.number()),
+            grants -> save(host, grants),
+            ca -> new WorkloadCa(ca, rootKeys(parts.cluster().replica().view()))));
   }
 
   private static KeyPair rootKeys(RegistryView registry) {

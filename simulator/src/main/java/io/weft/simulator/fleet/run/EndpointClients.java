@@ -189,12 +189,11 @@ final class EndpointClients {
         .flatMap(Optional::stream)
         .findFirst()
         .map(reserved -> reserved.base().plus(chosen).toInetAddress())
-        .ifPresent(
-            address -> {
-              running.forEach(host -> detach(host, work.network(), address));
-              FleetHost to = context.one(running, work);
-              attach(to, nextOwner(work), address.getHostAddress(), MOVE_TRIES, 0);
-            });
+        .ifPresent(address -> {
+          running.forEach(host -> detach(host, work.network(), address));
+          FleetHost to = context.one(running, work);
+          attach(to, nextOwner(work), address.getHostAddress(), MOVE_TRIES, 0);
+        });
     long next = fleet.world().nowNanos() + work.everyMillis() * NANOS_PER_MILLI;
     if (next <= work.untilMillis() * NANOS_PER_MILLI) {
       fleet.world().at(next, () -> move(work));

@@ -221,14 +221,13 @@ final class Rivals {
             .check(history.history());
     verdict
         .gaps()
-        .forEach(
-            gap ->
-                fleet
-                    .findings()
-                    .violated(
-                        "INV-RAFT-1",
-                        null,
-                        "could not be checked: " + gap + "; use fewer users or more networks"));
+        .forEach(gap ->
+            fleet
+                .findings()
+                .violated(
+                    "INV-RAFT-1",
+                    null,
+                    "could not be checked: " + gap + "; use fewer users or more networks"));
     verdict
         .violations()
         .forEach(v -> fleet.findings().violated(v.timeNanos(), v.invariant(), null, v.detail()));

@@ -57,13 +57,12 @@ final class Traffic {
 
   private List<Flow.End> ends(int vni) {
     return fleet.hosts().stream()
-        .flatMap(
-            host ->
-                host.kernel().ports().values().stream()
-                    .filter(port -> port.order().vni() == vni)
-                    .map(port -> new Flow.End(host, port))
-                    .filter(this::isThere)
-                    .limit(1))
+        .flatMap(host ->
+            host.kernel().ports().values().stream()
+                .filter(port -> port.order().vni() == vni)
+                .map(port -> new Flow.End(host, port))
+                .filter(this::isThere)
+                .limit(1))
         .limit(MAX_HOSTS)
         .toList();
   }

@@ -68,20 +68,18 @@ final class WorkAttribution {
       byRole.computeIfAbsent(role(host), _ -> new ArrayList<>()).add(host);
     }
     List<String> lines = new ArrayList<>();
-    byRole.forEach(
-        (role, hosts) -> {
-          WorkProfile sum = new WorkProfile();
-          hosts.forEach(host -> sum.addAll(total(host)));
-          lines.add(
-              "%s (%d): %d ms each: %s"
-                  .formatted(
-                      role, hosts.size(), sum.nanos() / 1_000_000 / hosts.size(), shares(sum)));
-          hosts.stream()
-              .map(host -> peaks.get(host.number))
-              .filter(Objects::nonNull)
-              .max(Comparator.comparingDouble(Peak::millicores))
-              .ifPresent(peak -> lines.add(describe(peak)));
-        });
+    byRole.forEach((role, hosts) -> {
+      WorkProfile sum = new WorkProfile();
+      hosts.forEach(host -> sum.addAll(total(host)));
+      lines.add(
+          "%s (%d): %d ms each: %s"
+              .formatted(role, hosts.size(), sum.nanos() / 1_000_000 / hosts.size(), shares(sum)));
+      hosts.stream()
+          .map(host -> peaks.get(host.number))
+          .filter(Objects::nonNull)
+          .max(Comparator.comparingDouble(Peak::millicores))
+          .ifPresent(peak -> lines.add(describe(peak)));
+    });
     return lines;
   }
 

@@ -122,11 +122,10 @@ final class Workload {
 
   private boolean isThere(String network) {
     return fleet.running().stream()
-        .anyMatch(
-            h -> {
-              var core = h.core();
-              return core != null && core.registry().network(network).isPresent();
-            });
+        .anyMatch(h -> {
+          var core = h.core();
+          return core != null && core.registry().network(network).isPresent();
+        });
   }
 
   private void removeNetwork(Work.RemoveNetwork work) {
@@ -210,11 +209,10 @@ final class Workload {
       Runnable again) {
     List<FleetHost> voters =
         fleet.running().stream()
-            .filter(
-                h -> {
-                  var core = h.core();
-                  return core != null && core.registry().wantedVoters().contains(h.identity());
-                })
+            .filter(h -> {
+              var core = h.core();
+              return core != null && core.registry().wantedVoters().contains(h.identity());
+            })
             .toList();
     if (voters.isEmpty()) {
       context.again(tries, again);

@@ -87,12 +87,11 @@ class LinearizabilityCheckerTest {
 
     assertThat(verdict.violations())
         .singleElement()
-        .satisfies(
-            violation -> {
-              assertThat(violation.invariant()).isEqualTo("INV-RAFT-1");
-              assertThat(violation.detail())
-                  .isEqualTo("key \"y\": not linearizable: 'read' null of d (line 6) returned 8");
-            });
+        .satisfies(violation -> {
+          assertThat(violation.invariant()).isEqualTo("INV-RAFT-1");
+          assertThat(violation.detail())
+              .isEqualTo("key \"y\": not linearizable: 'read' null of d (line 6) returned 8");
+        });
     assertThat(verdict.judged()).isEqualTo(4);
   }
 
@@ -123,7 +122,8 @@ class LinearizabilityCheckerTest {
   private static Operation line(int index, String type, String value) {
     return HistoryCodec.parse(
         """
-        {"index":%d,"time":%d,"process":"a","type":"%s","f":"write","value":%s,"error":null}"""
+        {"index":%d,"time":%d,"process":"a","type":"%s","f":"write","value":%s,"error":null}\
+        """
             .formatted(index, index, type, value),
         index + 1);
   }

@@ -130,10 +130,8 @@ class WglSearchPropertyTest {
     for (Call next : left) {
       boolean first =
           left.stream()
-              .allMatch(
-                  other ->
-                      other.returned() == null
-                          || other.returned().index() > next.invoked().index());
+              .allMatch(other ->
+                  other.returned() == null || other.returned().index() > next.invoked().index());
       Optional<String> after = first ? MODEL.step(state, next) : Optional.empty();
       if (after.isPresent()) {
         List<Call> rest = new ArrayList<>(left);

@@ -97,11 +97,10 @@ final class KubernetesFleet {
   void partition(List<KubernetesNode> side) {
     for (KubernetesNode one : side) {
       except(side)
-          .forEach(
-              other -> {
-                cuts.add(List.of(one.host.number, other.host.number));
-                block(cuts.getLast(), true);
-              });
+          .forEach(other -> {
+            cuts.add(List.of(one.host.number, other.host.number));
+            block(cuts.getLast(), true);
+          });
     }
   }
 
@@ -139,10 +138,9 @@ final class KubernetesFleet {
 
   List<KubernetesNode> voters() {
     return nodes.stream()
-        .filter(
-            node ->
-                node.host.running()
-                    && node.host.core().engine().voterIds().contains(node.host.identity()))
+        .filter(node ->
+            node.host.running()
+                && node.host.core().engine().voterIds().contains(node.host.identity()))
         .toList();
   }
 
@@ -185,12 +183,11 @@ final class KubernetesFleet {
       node.host
           .kernel()
           .ports()
-          .forEach(
-              (id, port) -> {
-                if (api.uid(node.name).equals(node.pods.get(id))) {
-                  all.put(id, port.order().addresses().getFirst());
-                }
-              });
+          .forEach((id, port) -> {
+            if (api.uid(node.name).equals(node.pods.get(id))) {
+              all.put(id, port.order().addresses().getFirst());
+            }
+          });
     }
     return all;
   }
@@ -243,18 +240,16 @@ final class KubernetesFleet {
         "connected",
         () ->
             among.stream()
-                .allMatch(
-                    from ->
-                        among.stream()
-                            .allMatch(
-                                to ->
-                                    from == to
-                                        || new PacketWalk(fleet)
-                                                .walk(
-                                                    from.host,
-                                                    from.host.kernel().ports().get(fresh.get(from)),
-                                                    to.host.kernel().ports().get(fresh.get(to)))
-                                            instanceof PacketWalk.Delivered)));
+                .allMatch(from ->
+                    among.stream()
+                        .allMatch(to ->
+                            from == to
+                                || new PacketWalk(fleet)
+                                        .walk(
+                                            from.host,
+                                            from.host.kernel().ports().get(fresh.get(from)),
+                                            to.host.kernel().ports().get(fresh.get(to)))
+                                    instanceof PacketWalk.Delivered)));
     assertThat(
             among.stream()
                 .flatMap(node -> node.host.kernel().ports().values().stream())

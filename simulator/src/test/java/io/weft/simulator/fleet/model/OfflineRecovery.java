@@ -45,10 +45,9 @@ final class OfflineRecovery {
     ClusterCa next =
         decrypts(key, identity)
             ? null
-            : Identities.ofUsualLength(
-                    () ->
-                        ClusterCa.successor(
-                            identity.caCertificate(), Instant.ofEpochMilli(host.wallMillis())))
+            : Identities.ofUsualLength(() ->
+                    ClusterCa.successor(
+                        identity.caCertificate(), Instant.ofEpochMilli(host.wallMillis())))
                 .findFirst()
                 .orElseThrow();
     RecoveryEpoch epoch =
@@ -80,30 +79,29 @@ final class OfflineRecovery {
     var _ =
         founder
             .found(epoch, bytes)
-            .thenAccept(
-                founded ->
-                    host.turns()
-                        .at(
-                            host.life(),
-                            host.world().nowNanos(),
-                            () -> {
-                              founder.close();
-                              if (next != null) {
-                                disk.identity =
-                                    new Identities.Made(
-                                        identity.believing(next.certificate()),
-                                        disk.identity.request());
-                              }
-                              if (progress != Progress.LOG_WRITTEN) {
-                                disk.beginEpoch(recoveryEpoch);
-                              }
-                              if (progress == Progress.REPLICA_SAVED) {
-                                disk.registry =
-                                    () ->
-                                        new HostOptions.SavedRegistry(
-                                            founded.index(), Blob.of(founded.state()));
-                              }
-                            }));
+            .thenAccept(founded ->
+                host.turns()
+                    .at(
+                        host.life(),
+                        host.world().nowNanos(),
+                        () -> {
+                          founder.close();
+                          if (next != null) {
+                            disk.identity =
+                                new Identities.Made(
+                                    identity.believing(next.certificate()),
+                                    disk.identity.request());
+                          }
+                          if (progress != Progress.LOG_WRITTEN) {
+                            disk.beginEpoch(recoveryEpoch);
+                          }
+                          if (progress == Progress.REPLICA_SAVED) {
+                            disk.registry =
+                                () ->
+                                    new HostOptions.SavedRegistry(
+                                        founded.index(), Blob.of(founded.state()));
+                          }
+                        }));
   }
 
   private static boolean decrypts(Blob key, NodeIdentity identity) {

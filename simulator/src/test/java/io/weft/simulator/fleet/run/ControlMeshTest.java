@@ -40,9 +40,9 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: 5
-        faults: [{at: 15s, for: 40s, partition: [[1, 2], [2, 3], [3, 4], [4, 5]]}]
-        """);
+            hosts: 5
+            faults: [{at: 15s, for: 40s, partition: [[1, 2], [2, 3], [3, 4], [4, 5]]}]
+            """);
     fleet.until(25);
     assertThat(fleet.via(1, 5)).containsExactly(2, 3, 4);
     assertThat(fleet.via(4, 2)).containsExactly(3);
@@ -66,11 +66,11 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: [a, {name: b, config: {relay: {enabled: false}}}, c, d]
-        faults:
-          - {at: 15s, for: 100s, partition: [[1, 2, 3], [2, 3, 4]]}
-          - {at: 30s, crash: {hosts: [3]}}
-        """);
+            hosts: [a, {name: b, config: {relay: {enabled: false}}}, c, d]
+            faults:
+              - {at: 15s, for: 100s, partition: [[1, 2, 3], [2, 3, 4]]}
+              - {at: 30s, crash: {hosts: [3]}}
+            """);
     fleet.until(29);
     assertThat(fleet.via(1, 4)).containsExactly(3);
     fleet.until(60);
@@ -82,16 +82,16 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: 6
-        nats:
-          - {hosts: [2, 3]}
-          - {hosts: [4], ports: random, timeout: 10s}
-          - {hosts: [5], double: true}
-          - {hosts: [6], udp: false}
-        faults:
-          - {at: 40s, rebind: {hosts: [4]}}
-          - {at: 60s, for: 1s, crash: {hosts: [5]}}
-        """);
+            hosts: 6
+            nats:
+              - {hosts: [2, 3]}
+              - {hosts: [4], ports: random, timeout: 10s}
+              - {hosts: [5], double: true}
+              - {hosts: [6], udp: false}
+            faults:
+              - {at: 40s, rebind: {hosts: [4]}}
+              - {at: 60s, for: 1s, crash: {hosts: [5]}}
+            """);
     fleet.until(39);
     assertThat(fleet.isDirect(2, 3)).isTrue();
     assertThat(fleet.via(2, 6)).containsExactly(1);
@@ -108,10 +108,10 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: 6
-        nats: [{hosts: [2]}, {hosts: [3]}]
-        faults: [{at: 30s, for: 200s, partition: [[1, 2, 3, 4], [2, 3, 4, 5, 6]]}]
-        """);
+            hosts: 6
+            nats: [{hosts: [2]}, {hosts: [3]}]
+            faults: [{at: 30s, for: 200s, partition: [[1, 2, 3, 4], [2, 3, 4, 5, 6]]}]
+            """);
     fleet.until(50);
     assertThat(fleet.voters()).contains(1).doesNotContain(2, 3);
     fleet.until(90);
@@ -124,11 +124,11 @@ class ControlMeshTest {
         new SteppedFleet(
             REGIONS
                 + """
-        faults:
-          - {at: 40s, for: 20s, isolate: {hosts: [eu1]}}
-          - {at: 80s, for: 100s, isolate: {hosts: [eu2]}}
-          - {at: 100s, for: 1s, crash: {hosts: [us3]}}
-        """);
+                faults:
+                  - {at: 40s, for: 20s, isolate: {hosts: [eu1]}}
+                  - {at: 80s, for: 100s, isolate: {hosts: [eu2]}}
+                  - {at: 100s, for: 1s, crash: {hosts: [us3]}}
+                """);
     fleet.until(30);
     fleet.contacts.clear();
     fleet.everyHostWrites();
@@ -137,11 +137,10 @@ class ControlMeshTest {
     fleet.until(115);
     assertThat(fleet.via(3, 6)).hasSize(2).startsWith(1);
     assertThat(fleet.contacts)
-        .allMatch(
-            pair ->
-                Set.of(1, 2, 3).containsAll(pair)
-                    || Set.of(4, 5, 6).containsAll(pair)
-                    || Set.of(1, 2, 4, 5).containsAll(pair));
+        .allMatch(pair ->
+            Set.of(1, 2, 3).containsAll(pair)
+                || Set.of(4, 5, 6).containsAll(pair)
+                || Set.of(1, 2, 4, 5).containsAll(pair));
     assertThat(fleet.events("member-failed")).allMatch(e -> e.matches(".*(of eu|host )[12].*"));
   }
 
@@ -167,12 +166,12 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: 12
-        config: {mesh: {fullMeshLimit: 4}}
-        nats: [{hosts: [8, 9]}, {hosts: [10], ports: random}, {hosts: [11], udp: false}]
-        faults:
-          - {at: 70s, for: 200s, block: {between: [[12], [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]], protocol: udp}}
-        """);
+            hosts: 12
+            config: {mesh: {fullMeshLimit: 4}}
+            nats: [{hosts: [8, 9]}, {hosts: [10], ports: random}, {hosts: [11], udp: false}]
+            faults:
+              - {at: 70s, for: 200s, block: {between: [[12], [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]], protocol: udp}}
+            """);
     fleet.until(120);
     assertThat(fleet.core(10).links()).hasSizeLessThan(9);
     fleet.everyHostWrites();
@@ -185,11 +184,11 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: 8
-        config: {mesh: {fullMeshLimit: 4}}
-        nats: [{hosts: [2, 3]}, {hosts: [4], udp: false}, {hosts: [5], udp: false}, {hosts: [6], udp: false}, {hosts: [7, 8]}]
-        faults: [{at: 40s, for: 70s, partition: [[1, 2, 3, 7, 8], [4], [5], [6]]}]
-        """);
+            hosts: 8
+            config: {mesh: {fullMeshLimit: 4}}
+            nats: [{hosts: [2, 3]}, {hosts: [4], udp: false}, {hosts: [5], udp: false}, {hosts: [6], udp: false}, {hosts: [7, 8]}]
+            faults: [{at: 40s, for: 70s, partition: [[1, 2, 3, 7, 8], [4], [5], [6]]}]
+            """);
     fleet.until(39);
     assertThat(fleet.events("member-failed")).isEmpty();
     fleet.until(140);
@@ -203,10 +202,10 @@ class ControlMeshTest {
     var fleet =
         new SteppedFleet(
             """
-        hosts: 44
-        config: {mesh: {fullMeshLimit: 4}}
-        faults: [{at: 40s, for: 200s, partition: [%s, %s]}]
-        """
+            hosts: 44
+            config: {mesh: {fullMeshLimit: 4}}
+            faults: [{at: 40s, for: 200s, partition: [%s, %s]}]
+            """
                 .formatted(
                     IntStream.rangeClosed(1, 22).boxed().toList(),
                     IntStream.rangeClosed(22, 44).boxed().toList()));
@@ -231,10 +230,10 @@ class ControlMeshTest {
         new SteppedFleet(
             yaml
                 + """
-        nats: [{hosts: [43], udp: false}, {hosts: [44]}]
-        config: {mesh: {fullMeshLimit: 4}}
-        faults: [{at: 45s, for: 100s, pause: {hosts: [2]}}]
-        """);
+                nats: [{hosts: [43], udp: false}, {hosts: [44]}]
+                config: {mesh: {fullMeshLimit: 4}}
+                faults: [{at: 45s, for: 100s, pause: {hosts: [2]}}]
+                """);
     fleet.until(44);
     fleet.contacts.clear();
     fleet.until(60);
@@ -242,9 +241,7 @@ class ControlMeshTest {
     fleet.createNetwork(44);
     assertThat(fleet.events("member-failed")).isNotEmpty().allMatch(e -> e.contains("of h2:"));
     assertThat(fleet.contacts)
-        .allMatch(
-            pair ->
-                Collections.max(pair) <= 4
-                    || Collections.max(pair) % 2 == Collections.min(pair) % 2);
+        .allMatch(pair ->
+            Collections.max(pair) <= 4 || Collections.max(pair) % 2 == Collections.min(pair) % 2);
   }
 }

@@ -78,79 +78,70 @@ final class EventDeliveryTest {
 
   @Test
   void aThousandASecondAreAcceptedAndStarveNoQuery() {
-    run(
-        (_, traffic) -> {
-          traffic.stream(1, 100, 20);
-          var query =
-              traffic
-                  .members
-                  .on(1)
-                  .query("q", new byte[400], QueryFilter.ALL, Duration.ofSeconds(2));
-          traffic.stream(1, 150, 20);
-          traffic.check();
-          assertThat(traffic.inboxes.values())
-              .allMatch(inbox -> inbox.events.cardinality() == 5_000);
-          assertThat(query).isCompletedWithValueMatching(result -> result.missing().isEmpty());
-        });
+    run((_, traffic) -> {
+      traffic.stream(1, 100, 20);
+      var query =
+          traffic.members.on(1).query("q", new byte[400], QueryFilter.ALL, Duration.ofSeconds(2));
+      traffic.stream(1, 150, 20);
+      traffic.check();
+      assertThat(traffic.inboxes.values()).allMatch(inbox -> inbox.events.cardinality() == 5_000);
+      assertThat(query).isCompletedWithValueMatching(result -> result.missing().isEmpty());
+    });
   }
 
   @Test
   void aSlowReceiverMakesTheSenderWait() {
-    run(
-        (cluster, traffic) -> {
-          cluster.delay(5, Duration.ofMillis(100));
-          traffic.stream(1, 200, 100);
-          assertThat(traffic.refusal)
-              .contains(traffic.members.on(5).self().name(), "has not acknowledged");
-          traffic.check();
-          assertThat(traffic.inboxes.get(5).missed).isZero();
-        });
+    run((cluster, traffic) -> {
+      cluster.delay(5, Duration.ofMillis(100));
+      traffic.stream(1, 200, 100);
+      assertThat(traffic.refusal)
+          .contains(traffic.members.on(5).self().name(), "has not acknowledged");
+      traffic.check();
+      assertThat(traffic.inboxes.get(5).missed).isZero();
+    });
   }
 
   @Test
   void peersSupplyTheEventsOfACrashedSenderAndReportThoseEvicted() {
-    run(
-        (cluster, traffic) -> {
-          cluster.partition(5);
-          cluster.advance(Duration.ofSeconds(30));
-          traffic.stream(1, 340, 50);
-          cluster.advance(Duration.ofSeconds(1));
-          cluster.crash(1);
-          cluster.heal();
-          traffic.check();
-          long missed = traffic.inboxes.get(5).missed;
-          assertThat(missed).isBetween(1L, traffic.accepted - 16_384L);
-          assertThat(traffic.members.on(5).dropped()).containsEntry("EVENTS_MISSED", missed);
-        });
+    run((cluster, traffic) -> {
+      cluster.partition(5);
+      cluster.advance(Duration.ofSeconds(30));
+      traffic.stream(1, 340, 50);
+      cluster.advance(Duration.ofSeconds(1));
+      cluster.crash(1);
+      cluster.heal();
+      traffic.check();
+      long missed = traffic.inboxes.get(5).missed;
+      assertThat(missed).isBetween(1L, traffic.accepted - 16_384L);
+      assertThat(traffic.members.on(5).dropped()).containsEntry("EVENTS_MISSED", missed);
+    });
   }
 
   @Test
   void aLeavingSenderHandsOverItsEvents() {
-    run(
-        (_, traffic) -> {
-          traffic.stream(1, 5, 1);
-          traffic.send(1, 1_000, 400);
-          traffic.members.on(1).leave();
-          traffic.check();
-          assertThat(traffic.inboxes.get(5).events.cardinality()).isEqualTo(1_005);
-        });
+    run((_, traffic) -> {
+      traffic.stream(1, 5, 1);
+      traffic.send(1, 1_000, 400);
+      traffic.members.on(1).leave();
+      traffic.check();
+      assertThat(traffic.inboxes.get(5).events.cardinality()).isEqualTo(1_005);
+    });
   }
 
   @Test
   void aRestartedMemberGetsNeitherEarlierEventsNorAGap() {
-    run(
-        (cluster, traffic) -> {
-          traffic.stream(1, 10, 1);
-          cluster.advance(Duration.ofMinutes(6));
-          traffic.stream(1, 10, 1);
-          cluster.crash(5);
-          cluster.advance(Duration.ofSeconds(5));
-          cluster.restart(5);
-          cluster.advance(Duration.ofSeconds(20));
-          traffic.stream(1, 10, 20);
-          cluster.advance(Duration.ofSeconds(20));
-          assertThat(traffic.inboxes.get(5).events.stream()).hasSize(200).startsWith(20);
-          assertThat(traffic.inboxes.get(5).missed).isZero();
-        });
+    run((cluster, traffic) -> {
+      traffic.stream(1, 10, 1);
+      cluster.advance(Duration.ofMinutes(6));
+      traffic.stream(1, 10, 1);
+      cluster.crash(5);
+      cluster.advance(Duration.ofSeconds(5));
+      cluster.restart(5);
+      cluster.advance(Duration.ofSeconds(20));
+      traffic.stream(1, 10, 20);
+      cluster.advance(Duration.ofSeconds(20));
+      assertThat(traffic.inboxes.get(5).events.stream()).hasSize(200).startsWith(20);
+      assertThat(traffic.inboxes.get(5).missed).isZero();
+    });
   }
 }

@@ -70,17 +70,17 @@ class ExemptChecksTest {
     RunResult result =
         run(
             """
-        duration: 50s
-        hosts: [a, b, c, {name: stale}, {name: e}, {name: worker, role: worker}]
-        workload:
-          - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
-          - {at: 4s, voters: {hosts: [a]}}
-          - {at: 5s, attach: {network: blue, hosts: [b, c, stale, e]}}
-          - {at: 22s, attach: {network: blue, hosts: [worker]}}
-        faults:
-          - {at: 20s, for: 15s, isolate: {hosts: [stale]}}
-          - {at: 30s, crash: {hosts: [a]}}
-        """);
+            duration: 50s
+            hosts: [a, b, c, {name: stale}, {name: e}, {name: worker, role: worker}]
+            workload:
+              - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
+              - {at: 4s, voters: {hosts: [a]}}
+              - {at: 5s, attach: {network: blue, hosts: [b, c, stale, e]}}
+              - {at: 22s, attach: {network: blue, hosts: [worker]}}
+            faults:
+              - {at: 20s, for: 15s, isolate: {hosts: [stale]}}
+              - {at: 30s, crash: {hosts: [a]}}
+            """);
 
     assertThat(result.exemptions()).containsKey("replica-stale");
     assertPartlyExempt(result, "INV-SYN-1", "INV-NET-2");
@@ -95,11 +95,11 @@ class ExemptChecksTest {
     RunResult result =
         run(
             """
-        duration: 45s
-        hosts: [a, b, c, {name: rogue, role: rogue}]
-        faults: [{at: 15s, for: 20s, isolate: {hosts: [c]}}]
-        expect: {convergedWithin: 30s}
-        """);
+            duration: 45s
+            hosts: [a, b, c, {name: rogue, role: rogue}]
+            faults: [{at: 15s, for: 20s, isolate: {hosts: [c]}}]
+            expect: {convergedWithin: 30s}
+            """);
 
     assertThat(result.exemptions()).containsKey("event-delayed");
     assertPartlyExempt(result, "INV-SEC-6");
@@ -111,16 +111,16 @@ class ExemptChecksTest {
     RunResult result =
         run(
             """
-        duration: 60s
-        hosts: [a, b, {name: relay, config: {driver: %s}}]
-        workload:
-          - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
-          - {at: 5s, attach: {network: blue, hosts: [a, b]}}
-          - {at: 8s, traffic: {network: blue}}
-        faults:
-          - {at: 10s, for: 45s, block: {between: [[a], [b]], protocol: udp}}
-          - {at: 40s, for: 2s, crash: {hosts: [relay]}}
-        """
+            duration: 60s
+            hosts: [a, b, {name: relay, config: {driver: %s}}]
+            workload:
+              - {at: 3s, createNetwork: {name: blue, subnet: 10.32.0.0/16}}
+              - {at: 5s, attach: {network: blue, hosts: [a, b]}}
+              - {at: 8s, traffic: {network: blue}}
+            faults:
+              - {at: 10s, for: 45s, block: {between: [[a], [b]], protocol: udp}}
+              - {at: 40s, for: 2s, crash: {hosts: [relay]}}
+            """
                 .formatted(driver));
 
     assertThat(result.exemptions().containsKey("relay-stopped")).isEqualTo(stops);

@@ -72,9 +72,8 @@ final class GeneratorCoverageTest {
       Scenarios.library().stream()
           .map(Scenarios.Named::name)
           .filter(Scenarios::isGenerated)
-          .flatMap(
-              name ->
-                  LongStream.rangeClosed(1, SEEDS).mapToObj(seed -> Scenarios.generate(name, seed)))
+          .flatMap(name ->
+              LongStream.rangeClosed(1, SEEDS).mapToObj(seed -> Scenarios.generate(name, seed)))
           .toList();
 
   @Test
@@ -85,11 +84,8 @@ final class GeneratorCoverageTest {
         .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(FaultKind.RANDOM)));
     assertThat(
             faults.stream()
-                .flatMap(
-                    f ->
-                        f.effect() instanceof Effect.Block b
-                            ? Stream.of(b.protocol())
-                            : Stream.empty())
+                .flatMap(f ->
+                    f.effect() instanceof Effect.Block b ? Stream.of(b.protocol()) : Stream.empty())
                 .distinct())
         .containsExactlyInAnyOrder(Protocol.values());
   }
@@ -112,12 +108,9 @@ final class GeneratorCoverageTest {
   void everyRegistryCommandIsCommitted() {
     Set<BodyCase> committed = EnumSet.noneOf(BodyCase.class);
     Set<String> marks = new TreeSet<>();
-    WITNESSES.forEach(
-        (name, seeds) ->
-            seeds.forEach(
-                seed ->
-                    marks.addAll(
-                        run(Scenarios.generate(name, seed), committed).sometimes().keySet())));
+    WITNESSES.forEach((name, seeds) ->
+        seeds.forEach(seed ->
+            marks.addAll(run(Scenarios.generate(name, seed), committed).sometimes().keySet())));
 
     Set<BodyCase> missing = EnumSet.complementOf(EnumSet.of(BodyCase.BODY_NOT_SET));
     missing.removeAll(committed);

@@ -48,8 +48,7 @@ class JoinCostTest {
     for (int host = 1; host <= HOSTS; host++) {
       rings.put(fleet.id(host), fleet.core(host).controller(Topology.class).neighbours());
     }
-    rings.forEach(
-        (host, neighbours) ->
-            assertThat(neighbours).hasSizeBetween(2, 6).allMatch(n -> rings.get(n).contains(host)));
+    rings.forEach((host, neighbours) ->
+        assertThat(neighbours).hasSizeBetween(2, 6).allMatch(n -> rings.get(n).contains(host)));
   }
 }

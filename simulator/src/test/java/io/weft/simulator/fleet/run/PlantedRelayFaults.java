@@ -13,10 +13,8 @@ public final class PlantedRelayFaults {
 
   public static List<RelayEntry> copyOf(Collection<RelayEntry> entries) {
     return entries.stream()
-        .flatMap(
-            entry ->
-                Stream.of(entry.from(), entry.to())
-                    .map(hop -> new RelayEntry(hop, entry.spi(), hop)))
+        .flatMap(entry ->
+            Stream.of(entry.from(), entry.to()).map(hop -> new RelayEntry(hop, entry.spi(), hop)))
         .distinct()
         .toList();
   }

@@ -36,26 +36,24 @@ class WorkPerResourceTest {
 
   @Test
   void aliasesAreAddedAndPruned() throws Exception {
-    assertLinear(
-        n ->
-            List.of(
-                BLUE
-                    + list(
-                        "dns",
-                        n,
-                        "network: blue, name: '*.n#.example', type: CNAME, values: a#.blue.weft"),
-                BLUE));
+    assertLinear(n ->
+        List.of(
+            BLUE
+                + list(
+                    "dns",
+                    n,
+                    "network: blue, name: '*.n#.example', type: CNAME, values: a#.blue.weft"),
+            BLUE));
   }
 
   @Test
   void servicesGetAddressesAndExchangePorts() throws Exception {
     String service = "name: s#, network: blue, select: {app: a}, ports: [80], publish: [%s]";
     String network = "networks: [{name: blue, subnet: 10.1.0.0/16}]\n";
-    assertLinear(
-        n ->
-            List.of(
-                network + list("services", n, service.formatted("2#")),
-                network + list("services", n, service.formatted("3#"))));
+    assertLinear(n ->
+        List.of(
+            network + list("services", n, service.formatted("2#")),
+            network + list("services", n, service.formatted("3#"))));
   }
 
   @Test
@@ -78,20 +76,18 @@ class WorkPerResourceTest {
                 + list("routes", n, "network: n#, subnet: 192.168.0.0/24, host: h1")
                 + list("dns", n, "network: n#, name: www, type: CNAME, values: s#.n#.weft");
     String network = "name: n#, subnet: @";
-    assertLinear(
-        n ->
-            List.of(
-                list("networks", 2 * n, network) + tenants.apply(n),
-                list("networks", n, network) + tenants.apply(n)));
+    assertLinear(n ->
+        List.of(
+            list("networks", 2 * n, network) + tenants.apply(n),
+            list("networks", n, network) + tenants.apply(n)));
   }
 
   /** In the item, # becomes a number, and @ a subnet. */
   private static String list(String kind, int count, String item) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                item.replace("#", "%04d".formatted(i))
-                    .replace("@", "10.%d.%d.0/24".formatted(128 + i / 256, i % 256)))
+        .mapToObj(i ->
+            item.replace("#", "%04d".formatted(i))
+                .replace("@", "10.%d.%d.0/24".formatted(128 + i / 256, i % 256)))
         .collect(joining("}\n- {", kind + ":\n- {", "}\n"));
   }
 

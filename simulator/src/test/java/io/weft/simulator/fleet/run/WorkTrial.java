@@ -39,22 +39,22 @@ public final class WorkTrial implements Supplier<Map<String, Map<String, Double>
   /** Changes are a second or more apart, so that no host handles two in one pass. */
   private static String yaml(int hosts) {
     return """
-      hosts: %1$d
-      duration: 150s
-      config: {mesh: {fullMeshLimit: 24}}
-      faults:
-        - {at: 3s, join: {hosts: %3$s}}
-        - {at: 70s, join: {hosts: [%2$d]}}
-        - {at: 72s, join: {hosts: [%1$d]}}
-      workload:
-        - {at: 2s, createNetwork: {name: all, subnet: 10.32.0.0/12}}
-        - {at: 12s, attach: {network: all, perHost: 1, hosts: %3$s}}
-        - {at: 60s, attach: {network: all, perHost: 1, hosts: [11]}}
-        - {at: 61s, attach: {network: all, perHost: 1, hosts: [12]}}
-        - {at: 62s, every: 100s, churn: {network: all, fraction: 0.001}}
-        - {at: 66s, rotateTunnelKeys: {}}
-        - {at: 95s, createNetwork: {name: missed, subnet: 10.64.0.0/16}}
-      """
+    hosts: %1$d
+    duration: 150s
+    config: {mesh: {fullMeshLimit: 24}}
+    faults:
+      - {at: 3s, join: {hosts: %3$s}}
+      - {at: 70s, join: {hosts: [%2$d]}}
+      - {at: 72s, join: {hosts: [%1$d]}}
+    workload:
+      - {at: 2s, createNetwork: {name: all, subnet: 10.32.0.0/12}}
+      - {at: 12s, attach: {network: all, perHost: 1, hosts: %3$s}}
+      - {at: 60s, attach: {network: all, perHost: 1, hosts: [11]}}
+      - {at: 61s, attach: {network: all, perHost: 1, hosts: [12]}}
+      - {at: 62s, every: 100s, churn: {network: all, fraction: 0.001}}
+      - {at: 66s, rotateTunnelKeys: {}}
+      - {at: 95s, createNetwork: {name: missed, subnet: 10.64.0.0/16}}
+    """
         .formatted(hosts + 2, hosts + 1, IntStream.rangeClosed(4, hosts).boxed().toList());
   }
 

@@ -102,17 +102,14 @@ public record DesiredNetwork(
   /** Lists the endpoints of other hosts by MAC, in linear time. */
   public List<RemoteEndpoint> remotes() {
     Map<MacAddress, List<InetAddress>> ips = new TreeMap<>();
-    neighbours.forEach(
-        (ip, mac) -> {
-          if (!ip.equals(mac.linkLocal())) {
-            ips.computeIfAbsent(mac, _ -> new ArrayList<>()).add(ip);
-          }
-        });
+    neighbours.forEach((ip, mac) -> {
+      if (!ip.equals(mac.linkLocal())) {
+        ips.computeIfAbsent(mac, _ -> new ArrayList<>()).add(ip);
+      }
+    });
     return fdb.entrySet().stream()
-        .map(
-            e ->
-                new RemoteEndpoint(
-                    e.getKey(), ips.getOrDefault(e.getKey(), List.of()), e.getValue()))
+        .map(e ->
+            new RemoteEndpoint(e.getKey(), ips.getOrDefault(e.getKey(), List.of()), e.getValue()))
         .toList();
   }
 

@@ -59,11 +59,10 @@ public record DesiredPolicy(
   /** The endpoints that are isolated for ingress, except pods, by {@link #containerOf}. */
   public Map<String, List<Endpoint>> publishedFilters() {
     return networks.stream()
-        .flatMap(
-            network ->
-                network.ports().values().stream()
-                    .filter(network::filtersPublished)
-                    .map(port -> new Endpoint(network, port)))
+        .flatMap(network ->
+            network.ports().values().stream()
+                .filter(network::filtersPublished)
+                .map(port -> new Endpoint(network, port)))
         .collect(Collectors.groupingBy(endpoint -> containerOf(endpoint.port())));
   }
 

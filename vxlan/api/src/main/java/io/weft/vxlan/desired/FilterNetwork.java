@@ -100,11 +100,10 @@ public record FilterNetwork(
   public List<IpBlock> outsideClients(@Nullable MacAddress mac, PortRange target) {
     return ports.values().stream()
         .filter(port -> known && port.port().mac().equals(mac))
-        .flatMap(
-            port ->
-                selecting(port, PolicyDirection.INGRESS).isEmpty()
-                    ? IpBlock.ANY.stream()
-                    : rulesFor(port, target).flatMap(rule -> rule.blocks().stream()))
+        .flatMap(port ->
+            selecting(port, PolicyDirection.INGRESS).isEmpty()
+                ? IpBlock.ANY.stream()
+                : rulesFor(port, target).flatMap(rule -> rule.blocks().stream()))
         .toList();
   }
 
@@ -112,15 +111,13 @@ public record FilterNetwork(
   Stream<FilterPolicy.Rule> rulesFor(Port port, PortRange target) {
     return selecting(port, PolicyDirection.INGRESS).stream()
         .flatMap(policy -> policy.rules().stream())
-        .filter(
-            rule ->
-                rule.allPorts()
-                    || Stream.concat(
-                            rule.ports().stream(),
-                            rule.namedPorts().stream()
-                                .flatMap(
-                                    name -> name.resolve(port.identity().namedPorts()).stream()))
-                        .anyMatch(range -> range.contains(target)));
+        .filter(rule ->
+            rule.allPorts()
+                || Stream.concat(
+                        rule.ports().stream(),
+                        rule.namedPorts().stream()
+                            .flatMap(name -> name.resolve(port.identity().namedPorts()).stream()))
+                    .anyMatch(range -> range.contains(target)));
   }
 
   /** Whether a local endpoint's ingress rules also apply to its container's published ports. */

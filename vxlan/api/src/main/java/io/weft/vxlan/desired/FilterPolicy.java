@@ -21,13 +21,12 @@ public record FilterPolicy(
   public int size() {
     return 1
         + rules.stream()
-            .mapToInt(
-                r ->
-                    r.groups().size()
-                        + r.blocks().size()
-                        + Math.min(1, r.domains().size())
-                        + r.ports().size()
-                        + r.namedPorts().size())
+            .mapToInt(r ->
+                r.groups().size()
+                    + r.blocks().size()
+                    + Math.min(1, r.domains().size())
+                    + r.ports().size()
+                    + r.namedPorts().size())
             .sum();
   }
 

@@ -44,6 +44,15 @@ public record PolicyView(
   /** A copy with the given audit mode. False is omitted from the JSON. */
   public PolicyView withAudit(boolean wanted) {
     return new PolicyView(
-        name, network, select, allow, spec, wanted ? true : null, egress, egressOnly, reject, tests);
+        name,
+        network,
+        select,
+        allow,
+        spec,
+        wanted ? true : null,
+        egress,
+        egressOnly,
+        reject,
+        tests);
   }
 }

@@ -23,11 +23,10 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     return Durations.millis(text)
         .filter(millis -> millis >= 0 && millis <= MAX_MILLIS)
         .map(Duration::ofMillis)
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "'"
-                        + text
-                        + "' is not a duration: use a value such as 500ms, 1.5s, 1m30s, 24h or 7d"));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "'"
+                    + text
+                    + "' is not a duration: use a value such as 500ms, 1.5s, 1m30s, 24h or 7d"));
   }
 }

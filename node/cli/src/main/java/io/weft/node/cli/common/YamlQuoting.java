@@ -14,12 +14,12 @@ final class YamlQuoting extends StringQuotingChecker.Default {
   private static final Pattern TYPED =
       Pattern.compile(
           """
-      [-+]? (?=[0-9.]) [0-9_:]*+ [.]? [0-9_]*+ (e[-+]?[0-9]+)?  # decimal or sexagesimal
-      | [-+]? (0x[0-9a-f_]+ | 0[ob][0-9_]+ | [.]inf | [.]nan)
-      | [0-9]{4}-[0-9]{1,2}-[0-9].*                             # timestamp
-      | ~ | = | <<
-      | (?s) .*[\\x85\\u2028\\u2029].*                          # line breaks only in YAML 1.1
-      """,
+          [-+]? (?=[0-9.]) [0-9_:]*+ [.]? [0-9_]*+ (e[-+]?[0-9]+)?  # decimal or sexagesimal
+          | [-+]? (0x[0-9a-f_]+ | 0[ob][0-9_]+ | [.]inf | [.]nan)
+          | [0-9]{4}-[0-9]{1,2}-[0-9].*                             # timestamp
+          | ~ | = | <<
+          | (?s) .*[\\x85\\u2028\\u2029].*                          # line breaks only in YAML 1.1
+          """,
           Pattern.COMMENTS | Pattern.CASE_INSENSITIVE);
 
   @Override

@@ -70,10 +70,8 @@ public final class ExplainCommand extends AgentCall<ExplainView> {
       if (step.transitions() != null) {
         any |= !step.transitions().isEmpty();
         step.transitions()
-            .forEach(
-                t ->
-                    table.row(
-                        step.host(), t.time(), t.from() + " -> " + t.to(), t.path(), t.reason()));
+            .forEach(t ->
+                table.row(step.host(), t.time(), t.from() + " -> " + t.to(), t.path(), t.reason()));
       }
     }
     return any ? "\n" + table.format() : "";

@@ -139,14 +139,13 @@ final class TopModel {
         client
             .endpoints()
             .endpoints()
-            .forEach(
-                e ->
-                    table.row(
-                        e.name(),
-                        e.network(),
-                        e.ip(),
-                        names.of(e.host()),
-                        Listings.labels(e.labels())));
+            .forEach(e ->
+                table.row(
+                    e.name(),
+                    e.network(),
+                    e.ip(),
+                    names.of(e.host()),
+                    Listings.labels(e.labels())));
         yield table.format();
       }
       case LOSS -> ContainerRates.table(sample.containers());
@@ -157,13 +156,12 @@ final class TopModel {
             .events(0)
             .events()
             .reversed()
-            .forEach(
-                e ->
-                    table.row(
-                        "%tT".formatted(Instant.parse(e.time()).atZone(ZoneOffset.UTC)),
-                        e.type(),
-                        e.subject(),
-                        e.cause()));
+            .forEach(e ->
+                table.row(
+                    "%tT".formatted(Instant.parse(e.time()).atZone(ZoneOffset.UTC)),
+                    e.type(),
+                    e.subject(),
+                    e.cause()));
         yield table.format();
       }
     };

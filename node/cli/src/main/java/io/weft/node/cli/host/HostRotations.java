@@ -49,11 +49,10 @@ record HostRotations(
     if (!ca) { // a CA rotation invalidates all tokens
       client.tokens().tokens().stream()
           .filter(token -> token.state().equals("valid") && token.usedBy().contains(id))
-          .forEach(
-              token ->
-                  output.note(
-                      "the host's join token is still valid: run 'weft token revoke %s'"
-                          .formatted(token.id())));
+          .forEach(token ->
+              output.note(
+                  "the host's join token is still valid: run 'weft token revoke %s'"
+                      .formatted(token.id())));
     }
     while (pending.gossip() || (pending.ca() && pending.blocker() == null)) {
       rotation.pause("the host is " + change + ", but its keys are still in use");

@@ -103,14 +103,9 @@ public final class TokenCommand extends CommandGroup {
       Table table = new Table("ID", "STATE", "USED", "EXPIRES", "ROLE");
       answer
           .tokens()
-          .forEach(
-              t ->
-                  table.row(
-                      t.id(),
-                      t.state(),
-                      t.usedBy().size() + "/" + t.uses(),
-                      t.expires(),
-                      t.role()));
+          .forEach(t ->
+              table.row(
+                  t.id(), t.state(), t.usedBy().size() + "/" + t.uses(), t.expires(), t.role()));
       return table.format();
     }
   }

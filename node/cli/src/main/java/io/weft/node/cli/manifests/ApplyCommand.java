@@ -25,12 +25,11 @@ public final class ApplyCommand extends AgentCall<ApplyView> {
   protected String text(ApplyView view) {
     StringBuilder text = new StringBuilder();
     view.changes()
-        .forEach(
-            change ->
-                text.append(
-                    "%s %s %sed\n"
-                        .formatted(
-                            change.kind(), change.name(), change.action().replaceFirst("e$", ""))));
+        .forEach(change ->
+            text.append(
+                "%s %s %sed\n"
+                    .formatted(
+                        change.kind(), change.name(), change.action().replaceFirst("e$", ""))));
     return text.append(
             view.changes().stream()
                 .map(change -> change.kind() + " " + change.name())

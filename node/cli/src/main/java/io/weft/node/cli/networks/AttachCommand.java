@@ -137,9 +137,8 @@ public final class AttachCommand extends AgentCall<EndpointView> {
   private SortedMap<String, String> allLabels() {
     SortedMap<String, String> all = new TreeMap<>(labels);
     try {
-      ports.forEach(
-          (port, number) ->
-              all.put(PolicyLabels.PORT + port, PolicyLabels.port(port, number).toString()));
+      ports.forEach((port, number) ->
+          all.put(PolicyLabels.PORT + port, PolicyLabels.port(port, number).toString()));
     } catch (IllegalArgumentException e) {
       throw new ApiException(ErrorKind.USAGE, "--port: " + e.getMessage(), e);
     }
@@ -157,12 +156,11 @@ public final class AttachCommand extends AgentCall<EndpointView> {
         .filter(s -> s.name().equals(service) && s.network().equals(network))
         .map(ServiceView::ip)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    ErrorKind.NOT_FOUND_OR_FALSE,
-                    "network '%s' has no service '%s'; list services with 'weft service ls'"
-                        .formatted(network, service)));
+        .orElseThrow(() ->
+            new ApiException(
+                ErrorKind.NOT_FOUND_OR_FALSE,
+                "network '%s' has no service '%s'; list services with 'weft service ls'"
+                    .formatted(network, service)));
   }
 
   @Override

@@ -85,18 +85,17 @@ public final class FlowsCommand implements Callable<Integer> {
       Table table = table("TIME", "NETWORK", "FROM", "TO", "PORT", "VERDICT", "POLICY");
       recent
           .flows()
-          .forEach(
-              f ->
-                  row(
-                      table,
-                      f.reason(),
-                      f.time(),
-                      f.network(),
-                      f.from(),
-                      f.to(),
-                      f.port(),
-                      verdict(f),
-                      policies(f)));
+          .forEach(f ->
+              row(
+                  table,
+                  f.reason(),
+                  f.time(),
+                  f.network(),
+                  f.from(),
+                  f.to(),
+                  f.port(),
+                  verdict(f),
+                  policies(f)));
       output.print(recent, table::format);
       return ExitCodes.DONE;
     }

@@ -43,19 +43,15 @@ final class PolicyUpload {
               .toList();
       Optional<String> refusal =
           PolicyRules.refusal(existing, batches)
-              .or(
-                  () ->
-                      Stream.concat(existing.stream(), policies.stream())
-                          .filter(
-                              tested ->
-                                  !tested.tests().isEmpty()
-                                      && policies.stream()
-                                          .anyMatch(
-                                              policy -> policy.network().equals(tested.network())))
-                          .map(
-                              _ ->
-                                  "the network has tests, and these policies do not fit one batch; use 'weft apply -f'")
-                          .findFirst());
+              .or(() ->
+                  Stream.concat(existing.stream(), policies.stream())
+                      .filter(tested ->
+                          !tested.tests().isEmpty()
+                              && policies.stream()
+                                  .anyMatch(policy -> policy.network().equals(tested.network())))
+                      .map(_ ->
+                          "the network has tests, and these policies do not fit one batch; use 'weft apply -f'")
+                      .findFirst());
       if (refusal.isPresent()) {
         throw new ApiException(ErrorKind.REFUSED, "nothing was applied: " + refusal.get());
       }

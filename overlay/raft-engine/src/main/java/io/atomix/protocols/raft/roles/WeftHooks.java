@@ -131,29 +131,27 @@ public final class WeftHooks {
     var _ =
         appender
             .appendEntries(first)
-            .thenCompose(
-                index ->
-                    raft.getLastApplied() >= first
-                        ? CompletableFuture.completedFuture(null)
-                        : raft.getServiceManager().<Object>apply(first))
+            .thenCompose(index ->
+                raft.getLastApplied() >= first
+                    ? CompletableFuture.completedFuture(null)
+                    : raft.getServiceManager().<Object>apply(first))
             .thenComposeAsync(
                 applied ->
                     raft.getRaftRole() == leader
                         ? leader.onQuery(request)
                         : CompletableFuture.failedFuture(new IllegalStateException("not leader")),
                 raft.getThreadContext())
-            .whenComplete(
-                (response, error) -> {
-                  if (error == null) {
-                    answer.complete(response);
-                  } else {
-                    answer.complete(
-                        QueryResponse.builder()
-                            .withStatus(RaftResponse.Status.ERROR)
-                            .withError(RaftError.Type.QUERY_FAILURE, "leadership was lost")
-                            .build());
-                  }
-                });
+            .whenComplete((response, error) -> {
+              if (error == null) {
+                answer.complete(response);
+              } else {
+                answer.complete(
+                    QueryResponse.builder()
+                        .withStatus(RaftResponse.Status.ERROR)
+                        .withError(RaftError.Type.QUERY_FAILURE, "leadership was lost")
+                        .build());
+              }
+            });
     return answer;
   }
 

@@ -97,11 +97,10 @@ public final class MemoryDisk implements Disk {
   @Override
   public void rename(String from, String to) throws IOException {
     MemoryFile file = find(from);
-    change(
-        now -> {
-          now.remove(from);
-          now.put(to, file);
-        });
+    change(now -> {
+      now.remove(from);
+      now.put(to, file);
+    });
   }
 
   @Override

@@ -98,44 +98,40 @@ public final class AtomixEngine implements ConsensusEngine {
 
   @Override
   public CompletableFuture<Void> bootstrap() {
-    return start(
-        () -> {
-          if (hasState()) {
-            throw new IllegalStateException(
-                "a registry already exists in " + config.directory() + ": restart it, or leave");
-          }
-          directory.wipe();
-          Voter opened = open();
-          CompletableFuture<Void> founded = opened.bootstrap();
-          directory.becomeVoter();
-          return founded;
-        });
+    return start(() -> {
+      if (hasState()) {
+        throw new IllegalStateException(
+            "a registry already exists in " + config.directory() + ": restart it, or leave");
+      }
+      directory.wipe();
+      Voter opened = open();
+      CompletableFuture<Void> founded = opened.bootstrap();
+      directory.becomeVoter();
+      return founded;
+    });
   }
 
   @Override
   public CompletableFuture<Void> restart() {
-    return start(
-        () -> {
-          StateFile.Content content =
-              directory
-                  .state()
-                  .orElseThrow(
-                      () ->
-                          new IllegalStateException(
-                              "there is no registry in " + config.directory() + " to restart"));
+    return start(() -> {
+      StateFile.Content content =
           directory
-              .damage(content.stage())
-              .ifPresent(
-                  damage -> {
-                    throw new IllegalStateException(
-                        damage + ": this voter must be removed by the others and rejoin");
-                  });
-          if (content.stage() == StateFile.Stage.JOINING) {
-            return joins.resume(content.voters());
-          }
-          open().resume();
-          return CompletableFuture.completedFuture(null);
-        });
+              .state()
+              .orElseThrow(() ->
+                  new IllegalStateException(
+                      "there is no registry in " + config.directory() + " to restart"));
+      directory
+          .damage(content.stage())
+          .ifPresent(damage -> {
+            throw new IllegalStateException(
+                damage + ": this voter must be removed by the others and rejoin");
+          });
+      if (content.stage() == StateFile.Stage.JOINING) {
+        return joins.resume(content.voters());
+      }
+      open().resume();
+      return CompletableFuture.completedFuture(null);
+    });
   }
 
   @Override
@@ -145,13 +141,12 @@ public final class AtomixEngine implements ConsensusEngine {
 
   @Override
   public CompletableFuture<Void> leave(List<NodeId> voters) {
-    return tasks.begin(
-        () -> {
-          if (voter == null && !joins.isRemovingSelf()) {
-            return directory.hasIntactLog() ? reopenAndLeave(voters) : joins.withdraw(voters);
-          }
-          return leaveRunning(voters);
-        });
+    return tasks.begin(() -> {
+      if (voter == null && !joins.isRemovingSelf()) {
+        return directory.hasIntactLog() ? reopenAndLeave(voters) : joins.withdraw(voters);
+      }
+      return leaveRunning(voters);
+    });
   }
 
   /**
@@ -172,11 +167,10 @@ public final class AtomixEngine implements ConsensusEngine {
     return leaving
         .leave(voters, config.membershipTimeoutMillis())
         .whenComplete((none, error) -> leavePending = false)
-        .thenAccept(
-            out -> {
-              stop("this node left the voters");
-              forgetLog(out);
-            });
+        .thenAccept(out -> {
+          stop("this node left the voters");
+          forgetLog(out);
+        });
   }
 
   /**
@@ -203,13 +197,12 @@ public final class AtomixEngine implements ConsensusEngine {
 
   @Override
   public CompletableFuture<Void> remove(NodeId dead) {
-    return tasks.begin(
-        () -> {
-          if (dead.equals(config.self())) {
-            throw new IllegalArgumentException("a voter cannot remove itself; it must leave");
-          }
-          return running().remove(dead, config.membershipTimeoutMillis());
-        });
+    return tasks.begin(() -> {
+      if (dead.equals(config.self())) {
+        throw new IllegalArgumentException("a voter cannot remove itself; it must leave");
+      }
+      return running().remove(dead, config.membershipTimeoutMillis());
+    });
   }
 
   @Override
@@ -220,13 +213,12 @@ public final class AtomixEngine implements ConsensusEngine {
               "the command has " + command.length + " bytes; the limit is " + MAX_COMMAND_BYTES));
     }
     byte[] copy = command.clone();
-    return tasks.begin(
-        () -> {
-          if (voter == null) {
-            throw new NoQuorumException("this node is not a registry voter", List.of());
-          }
-          return voter.submit(copy);
-        });
+    return tasks.begin(() -> {
+      if (voter == null) {
+        throw new NoQuorumException("this node is not a registry voter", List.of());
+      }
+      return voter.submit(copy);
+    });
   }
 
   @Override
@@ -244,46 +236,42 @@ public final class AtomixEngine implements ConsensusEngine {
       LOG.debug("dropped a message of {} bytes from {}", message.length, from);
       return;
     }
-    tasks.message(
-        () -> {
-          boolean good =
-              voter != null ? voter.receive(from, message, outside) : joins.receive(from, message);
-          if (good) {
-            reachability.heard(from);
-          }
-        });
+    tasks.message(() -> {
+      boolean good =
+          voter != null ? voter.receive(from, message, outside) : joins.receive(from, message);
+      if (good) {
+        reachability.heard(from);
+      }
+    });
   }
 
   @Override
   public void peerUp(NodeId peer) {
-    runtime.execute(
-        () -> {
-          reachability.up(peer);
-          if (voter != null) {
-            voter.peerUp(peer);
-          }
-        });
+    runtime.execute(() -> {
+      reachability.up(peer);
+      if (voter != null) {
+        voter.peerUp(peer);
+      }
+    });
   }
 
   @Override
   public void peerSuspected(NodeId peer) {
-    runtime.execute(
-        () -> {
-          if (voter != null) {
-            voter.wakeFor(peer);
-          }
-        });
+    runtime.execute(() -> {
+      if (voter != null) {
+        voter.wakeFor(peer);
+      }
+    });
   }
 
   @Override
   public void peerDown(NodeId peer) {
-    runtime.execute(
-        () -> {
-          reachability.down(peer);
-          if (voter != null) {
-            voter.peerDown(peer);
-          }
-        });
+    runtime.execute(() -> {
+      reachability.down(peer);
+      if (voter != null) {
+        voter.peerDown(peer);
+      }
+    });
   }
 
   @Override
@@ -356,21 +344,20 @@ public final class AtomixEngine implements ConsensusEngine {
     if (voter != null) {
       voter.mute();
     }
-    runtime.always(
-        () -> {
-          if (disk) {
-            listener.diskFailed(why); // first, or a leaving host takes the stop for its removal
-          }
-          try {
-            stop(why);
-          } catch (RuntimeException | Error e) { // the listener must still be notified
-            LOG.warn("the Raft engine did not shut down cleanly", e);
-          }
-          publish(EngineStatus.STOPPED);
-          if (!disk) {
-            listener.failed(why);
-          }
-        });
+    runtime.always(() -> {
+      if (disk) {
+        listener.diskFailed(why); // first, or a leaving host takes the stop for its removal
+      }
+      try {
+        stop(why);
+      } catch (RuntimeException | Error e) { // the listener must still be notified
+        LOG.warn("the Raft engine did not shut down cleanly", e);
+      }
+      publish(EngineStatus.STOPPED);
+      if (!disk) {
+        listener.failed(why);
+      }
+    });
   }
 
   private static Throwable root(Throwable thrown) {
@@ -412,17 +399,16 @@ public final class AtomixEngine implements ConsensusEngine {
   }
 
   private CompletableFuture<Void> start(Supplier<CompletableFuture<Void>> task) {
-    return tasks.begin(
-        () -> {
-          if (voter != null || joins.isRemovingSelf()) {
-            throw new IllegalStateException("the engine is already running");
-          }
-          try {
-            return task.get();
-          } catch (RuntimeException e) {
-            stop("it could not start");
-            throw e;
-          }
-        });
+    return tasks.begin(() -> {
+      if (voter != null || joins.isRemovingSelf()) {
+        throw new IllegalStateException("the engine is already running");
+      }
+      try {
+        return task.get();
+      } catch (RuntimeException e) {
+        stop("it could not start");
+        throw e;
+      }
+    });
   }
 }

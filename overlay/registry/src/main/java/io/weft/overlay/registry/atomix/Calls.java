@@ -162,14 +162,13 @@ final class Calls {
   private void end(java.util.function.Predicate<Call> which, String why) {
     List<Call> ended = new ArrayList<>();
     open.values()
-        .removeIf(
-            call -> {
-              boolean ends = which.test(call);
-              if (ends) {
-                ended.add(call);
-              }
-              return ends;
-            });
+        .removeIf(call -> {
+          boolean ends = which.test(call);
+          if (ends) {
+            ended.add(call);
+          }
+          return ends;
+        });
     for (Call call : ended) {
       call.timer().cancel();
       call.response().completeExceptionally(new ConnectException(why));

@@ -56,12 +56,11 @@ final class CommitLatency {
     if (syncedIndex != raft.getLogWriter().getLastIndex()) {
       syncedIndex = raft.getLogWriter().getLastIndex();
       // Virtual time passes only between tasks.
-      runtime.execute(
-          () -> {
-            syncMillis[nextSync] = millisSince(startNanos);
-            syncedNanos = runtime.monotonicNanos();
-            nextSync = (nextSync + 1) % syncMillis.length;
-          });
+      runtime.execute(() -> {
+        syncMillis[nextSync] = millisSince(startNanos);
+        syncedNanos = runtime.monotonicNanos();
+        nextSync = (nextSync + 1) % syncMillis.length;
+      });
     }
   }
 
@@ -126,14 +125,13 @@ final class CommitLatency {
     peer.waiting = true;
     peer.sentNanos = runtime.monotonicNanos();
     var _ =
-        extraMillis.whenComplete(
-            (extra, error) -> {
-              double took = (double) millisSince(peer.sentNanos);
-              peer.millis.addValue(
-                  error == null ? took + extra : Math.max(took, (double) failureMillis));
-              peer.samples++;
-              peer.waiting = false;
-            });
+        extraMillis.whenComplete((extra, error) -> {
+          double took = (double) millisSince(peer.sentNanos);
+          peer.millis.addValue(
+              error == null ? took + extra : Math.max(took, (double) failureMillis));
+          peer.samples++;
+          peer.waiting = false;
+        });
   }
 
   private Peer peer(MemberId id) {

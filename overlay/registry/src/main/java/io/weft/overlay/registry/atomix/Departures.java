@@ -98,11 +98,10 @@ final class Departures {
     return proposer
         .barrier()
         .whenComplete((_, _) -> pending.remove(id))
-        .thenApply(
-            passed ->
-                passed && !isMember(member) && isCommitted()
-                    ? withCommitted(MembershipReply.getDefaultInstance())
-                    : refusal(RaftError.Type.PROTOCOL_ERROR));
+        .thenApply(passed ->
+            passed && !isMember(member) && isCommitted()
+                ? withCommitted(MembershipReply.getDefaultInstance())
+                : refusal(RaftError.Type.PROTOCOL_ERROR));
   }
 
   /** Omits an uncommitted configuration, since a later join might reuse its index. */

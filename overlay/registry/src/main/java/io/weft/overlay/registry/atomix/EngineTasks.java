@@ -23,28 +23,26 @@ final class EngineTasks {
   /** Runs an asynchronous task on the engine thread, and propagates its result or exception. */
   <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    runtime.always(
-        () -> {
-          if (ended != null) {
-            result.completeExceptionally(new IllegalStateException(ended));
-            return;
-          }
-          try {
-            var _ =
-                task.get()
-                    .whenComplete(
-                        (value, error) -> {
-                          if (error == null) {
-                            result.complete(value);
-                          } else {
-                            result.completeExceptionally(error);
-                          }
-                        });
-          } catch (RuntimeException e) {
-            runtime.check(e);
-            result.completeExceptionally(e);
-          }
-        });
+    runtime.always(() -> {
+      if (ended != null) {
+        result.completeExceptionally(new IllegalStateException(ended));
+        return;
+      }
+      try {
+        var _ =
+            task.get()
+                .whenComplete((value, error) -> {
+                  if (error == null) {
+                    result.complete(value);
+                  } else {
+                    result.completeExceptionally(error);
+                  }
+                });
+      } catch (RuntimeException e) {
+        runtime.check(e);
+        result.completeExceptionally(e);
+      }
+    });
     return result;
   }
 
@@ -53,11 +51,10 @@ final class EngineTasks {
       queuedMessages.decrementAndGet();
       return;
     }
-    runtime.execute(
-        () -> {
-          queuedMessages.decrementAndGet();
-          handling.run();
-        });
+    runtime.execute(() -> {
+      queuedMessages.decrementAndGet();
+      handling.run();
+    });
   }
 
   /** Fails all later tasks with this reason. Call on the engine thread. */
@@ -74,14 +71,13 @@ final class EngineTasks {
       return true;
     }
     CountDownLatch done = new CountDownLatch(1);
-    runtime.always(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            done.countDown();
-          }
-        });
+    runtime.always(() -> {
+      try {
+        task.run();
+      } finally {
+        done.countDown();
+      }
+    });
     try {
       return done.await(seconds, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

@@ -60,16 +60,15 @@ public final class EpochFounder implements AutoCloseable {
     random.nextBytes(key);
     return engine
         .submit(RegistryCodec.encode(key, command))
-        .thenAccept(
-            answer -> {
-              try {
-                if (ResultCodec.decode(answer) instanceof CommandResult.Refused refused) {
-                  throw new IllegalStateException(refused.message());
-                }
-              } catch (MalformedRegistryException e) {
-                throw new IllegalStateException(e.getMessage(), e);
-              }
-            });
+        .thenAccept(answer -> {
+          try {
+            if (ResultCodec.decode(answer) instanceof CommandResult.Refused refused) {
+              throw new IllegalStateException(refused.message());
+            }
+          } catch (MalformedRegistryException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+          }
+        });
   }
 
   @Override

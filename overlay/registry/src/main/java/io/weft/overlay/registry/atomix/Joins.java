@@ -75,16 +75,15 @@ final class Joins {
     return begun
         .begin()
         .whenComplete((last, error) -> selfRemoval = null)
-        .thenAccept(
-            last -> {
-              LOG.warn("discarding the obsolete Raft log in {}", config.directory());
-              try {
-                directory.forgetLog(last);
-              } catch (RuntimeException e) {
-                runtime.check(e);
-                throw e;
-              }
-            });
+        .thenAccept(last -> {
+          LOG.warn("discarding the obsolete Raft log in {}", config.directory());
+          try {
+            directory.forgetLog(last);
+          } catch (RuntimeException e) {
+            runtime.check(e);
+            throw e;
+          }
+        });
   }
 
   private List<NodeId> others(List<NodeId> voters) {

@@ -109,26 +109,24 @@ final class LeaderTransfer implements AppendExtension {
   @Override
   public void onSent(MemberId to, CompletableFuture<AppendReply> response) {
     var _ =
-        response.thenAccept(
-            reply -> {
-              if (reply.getAcceptsTransfer()) {
-                willing.add(to.id());
-              } else if (reply.getSucceeded()) {
-                onUnavailable(to);
-              }
-            });
+        response.thenAccept(reply -> {
+          if (reply.getAcceptsTransfer()) {
+            willing.add(to.id());
+          } else if (reply.getSucceeded()) {
+            onUnavailable(to);
+          }
+        });
   }
 
   @Override
   public void onAccepted(AppendCall call, AppendReply.Builder reply) {
     reply.setAcceptsTransfer(mayCampaign());
     if (call.getCampaign()) {
-      runtime.execute(
-          () -> {
-            if (raft.getTerm() == call.getTerm() && mayCampaign()) {
-              raft.transition(RaftServer.Role.CANDIDATE);
-            }
-          });
+      runtime.execute(() -> {
+        if (raft.getTerm() == call.getTerm() && mayCampaign()) {
+          raft.transition(RaftServer.Role.CANDIDATE);
+        }
+      });
     }
   }
 

@@ -102,13 +102,12 @@ final class Peers extends ServerOnlyProtocol {
             Frame::getAppendReply);
     extensions.forEach(extension -> extension.onSent(to, response));
     return response
-        .whenComplete(
-            (reply, error) ->
-                quiescence.onResponse(
-                    runtime.monotonicNanos(),
-                    to.id(),
-                    idle,
-                    error == null ? reply.getToleratedMillis() : 0))
+        .whenComplete((reply, error) ->
+            quiescence.onResponse(
+                runtime.monotonicNanos(),
+                to.id(),
+                idle,
+                error == null ? reply.getToleratedMillis() : 0))
         .thenApply(Frames::read);
   }
 

@@ -111,14 +111,13 @@ final class Proposer {
                 .withCommandSequences(new long[0])
                 .withEventIndexes(new long[0])
                 .build())
-        .handle(
-            (response, error) -> {
-              runtime.check(error);
-              // In a later term, another leader's entry may have replaced it.
-              return error == null
-                  && response.status() == RaftResponse.Status.OK
-                  && raft.getTerm() == term;
-            });
+        .handle((response, error) -> {
+          runtime.check(error);
+          // In a later term, another leader's entry may have replaced it.
+          return error == null
+              && response.status() == RaftResponse.Status.OK
+              && raft.getTerm() == term;
+        });
   }
 
   /** While held, no command is appended, so that a successor can catch up. */

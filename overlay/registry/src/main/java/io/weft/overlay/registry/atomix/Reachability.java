@@ -46,11 +46,10 @@ final class Reachability {
   List<NodeId> unreachable(List<NodeId> nodes) {
     long now = runtime.monotonicNanos();
     return nodes.stream()
-        .filter(
-            node -> {
-              Long heard = heardNanos.get(node);
-              return down.contains(node) || heard == null || now - heard > silentMillis * 1_000_000;
-            })
+        .filter(node -> {
+          Long heard = heardNanos.get(node);
+          return down.contains(node) || heard == null || now - heard > silentMillis * 1_000_000;
+        })
         .sorted()
         .toList();
   }

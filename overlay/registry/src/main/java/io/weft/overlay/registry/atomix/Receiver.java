@@ -326,17 +326,16 @@ final class Receiver {
     var _ =
         handler
             .apply(request)
-            .whenComplete(
-                (response, error) -> {
-                  Frame.Builder out = Frame.newBuilder();
-                  if (error == null) {
-                    write.accept(out, response);
-                    reply(from, call, out);
-                  } else {
-                    runtime.check(error);
-                    reply(from, call, failure());
-                  }
-                });
+            .whenComplete((response, error) -> {
+              Frame.Builder out = Frame.newBuilder();
+              if (error == null) {
+                write.accept(out, response);
+                reply(from, call, out);
+              } else {
+                runtime.check(error);
+                reply(from, call, failure());
+              }
+            });
   }
 
   private static Frame.Builder failure() {

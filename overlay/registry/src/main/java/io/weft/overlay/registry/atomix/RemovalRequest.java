@@ -51,25 +51,23 @@ final class RemovalRequest {
     var _ =
         voter
             .apply(Frames.write(MembershipCall.Change.LEAVE, member, namedIndex, 0))
-            .whenComplete(
-                (reply, error) -> {
-                  if (removed.isDone()) {
-                    return; // this reply may describe the configuration after a rejoin
-                  }
-                  if (error != null) {
-                    failed.run();
-                    return;
-                  }
-                  var configuration = reply.getConfiguration();
-                  if (!reply.hasRefusal()) {
-                    removed.complete(
-                        new Forgotten(configuration.getIndex(), configuration.getTerm()));
-                  } else if (configuration.getIndex() > namedIndex) {
-                    knownIndex = Math.max(knownIndex, configuration.getIndex());
-                    outdated.run();
-                  } else {
-                    failed.run();
-                  }
-                });
+            .whenComplete((reply, error) -> {
+              if (removed.isDone()) {
+                return; // this reply may describe the configuration after a rejoin
+              }
+              if (error != null) {
+                failed.run();
+                return;
+              }
+              var configuration = reply.getConfiguration();
+              if (!reply.hasRefusal()) {
+                removed.complete(new Forgotten(configuration.getIndex(), configuration.getTerm()));
+              } else if (configuration.getIndex() > namedIndex) {
+                knownIndex = Math.max(knownIndex, configuration.getIndex());
+                outdated.run();
+              } else {
+                failed.run();
+              }
+            });
   }
 }

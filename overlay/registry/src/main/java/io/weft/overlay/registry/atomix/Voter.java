@@ -147,15 +147,14 @@ final class Voter {
     var _ =
         raft.getCluster()
             .bootstrap(Set.of(self))
-            .whenComplete(
-                (none, error) -> {
-                  if (error != null) {
-                    ready.completeExceptionally(error);
-                    return;
-                  }
-                  raft.awaitState(RaftContext.State.READY, state -> ready.complete(null));
-                  electSelfIfAlone();
-                });
+            .whenComplete((none, error) -> {
+              if (error != null) {
+                ready.completeExceptionally(error);
+                return;
+              }
+              raft.awaitState(RaftContext.State.READY, state -> ready.complete(null));
+              electSelfIfAlone();
+            });
     return ready;
   }
 
@@ -215,23 +214,22 @@ final class Voter {
     var _ =
         raft.getCluster()
             .join(voters.stream().map(Members::id).toList())
-            .whenComplete(
-                (none, error) -> {
-                  if (error == null) {
-                    raft.awaitState(RaftContext.State.READY, state -> joined.complete(null));
-                  } else {
-                    // For example, a concurrent configuration change. The caller enforces the
-                    // timeout.
-                    var _ =
-                        runtime.schedule(
-                            Duration.ofMillis(config.electionTimeoutMillis()),
-                            () -> {
-                              if (!stopped && !votes()) {
-                                join(voters, joined);
-                              }
-                            });
-                  }
-                });
+            .whenComplete((none, error) -> {
+              if (error == null) {
+                raft.awaitState(RaftContext.State.READY, state -> joined.complete(null));
+              } else {
+                // For example, a concurrent configuration change. The caller enforces the
+                // timeout.
+                var _ =
+                    runtime.schedule(
+                        Duration.ofMillis(config.electionTimeoutMillis()),
+                        () -> {
+                          if (!stopped && !votes()) {
+                            join(voters, joined);
+                          }
+                        });
+              }
+            });
   }
 
   private void electSelfIfAlone() {

@@ -12,17 +12,16 @@ public final class ApprovalCodec {
 
   public static List<HostApproval> encode(List<Approval> approvals) {
     return approvals.stream()
-        .map(
-            approval ->
-                switch (approval) {
-                  case Approval.Route(var network, var subnet) ->
-                      HostApproval.newBuilder()
-                          .setNetwork(network)
-                          .setSubnet(subnet.toString())
-                          .build();
-                  case Approval.Gateway(var region) ->
-                      HostApproval.newBuilder().setRegion(region).build();
-                })
+        .map(approval ->
+            switch (approval) {
+              case Approval.Route(var network, var subnet) ->
+                  HostApproval.newBuilder()
+                      .setNetwork(network)
+                      .setSubnet(subnet.toString())
+                      .build();
+              case Approval.Gateway(var region) ->
+                  HostApproval.newBuilder().setRegion(region).build();
+            })
         .toList();
   }
 
@@ -30,11 +29,10 @@ public final class ApprovalCodec {
       throws MalformedRegistryException {
     try {
       return encoded.stream()
-          .<Approval>map(
-              a ->
-                  a.getSubnet().isEmpty()
-                      ? new Approval.Gateway(a.getRegion())
-                      : new Approval.Route(a.getNetwork(), IpPrefix.parseSubnet(a.getSubnet())))
+          .<Approval>map(a ->
+              a.getSubnet().isEmpty()
+                  ? new Approval.Gateway(a.getRegion())
+                  : new Approval.Route(a.getNetwork(), IpPrefix.parseSubnet(a.getSubnet())))
           .toList();
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException("an approved subnet is invalid: " + e.getMessage());

@@ -37,19 +37,16 @@ public final class PolicyCodec {
     if (policy.kubernetes()) {
       policy
           .directions()
-          .forEach(
-              (direction, rules) -> {
-                NetworkPolicy.Rules.Builder list =
-                    direction == PolicyDirection.INGRESS
-                        ? proto.getIngressBuilder()
-                        : proto.getEgressBuilder();
-                rules.forEach(
-                    rule ->
-                        list.addRules(
-                            ports(rule)
-                                .addAllPeers(
-                                    rule.peers().stream().map(PolicyCodec::encode).toList())));
-              });
+          .forEach((direction, rules) -> {
+            NetworkPolicy.Rules.Builder list =
+                direction == PolicyDirection.INGRESS
+                    ? proto.getIngressBuilder()
+                    : proto.getEgressBuilder();
+            rules.forEach(rule ->
+                list.addRules(
+                    ports(rule)
+                        .addAllPeers(rule.peers().stream().map(PolicyCodec::encode).toList())));
+          });
       return proto.build();
     }
     for (Assertion test : policy.tests()) {
@@ -106,12 +103,8 @@ public final class PolicyCodec {
     NetworkPolicy.Rule.Builder proto = NetworkPolicy.Rule.newBuilder();
     rule.ports().forEach(range -> proto.addPorts(range.toString()));
     rule.namedPorts()
-        .forEach(
-            port ->
-                proto
-                    .addNamedPortsBuilder()
-                    .setProtocol(port.protocol().name())
-                    .setName(port.name()));
+        .forEach(port ->
+            proto.addNamedPortsBuilder().setProtocol(port.protocol().name()).setName(port.name()));
     return proto;
   }
 
@@ -155,13 +148,9 @@ public final class PolicyCodec {
           proto.getFilterPublished(),
           proto.getRestrictDns(),
           proto.getTestsList().stream()
-              .map(
-                  t ->
-                      new Assertion(
-                          t.getFrom(),
-                          t.getTo(),
-                          ranges(t.getAllowList()),
-                          ranges(t.getDenyList())))
+              .map(t ->
+                  new Assertion(
+                      t.getFrom(), t.getTo(), ranges(t.getAllowList()), ranges(t.getDenyList())))
               .toList());
     } catch (IllegalArgumentException e) {
       throw new MalformedRegistryException(String.valueOf(e.getMessage()));
@@ -216,10 +205,8 @@ public final class PolicyCodec {
               peers,
               ranges(rule),
               rule.getNamedPortsList().stream()
-                  .map(
-                      port ->
-                          new NamedPort(
-                              PortRange.Protocol.valueOf(port.getProtocol()), port.getName()))
+                  .map(port ->
+                      new NamedPort(PortRange.Protocol.valueOf(port.getProtocol()), port.getName()))
                   .toList()));
     }
     return rules;

@@ -273,12 +273,11 @@ public final class StateCodec {
             .setUsed(e.used())
             .setNewest(e.newest());
     e.accepted()
-        .forEach(
-            (epoch, fingerprint) ->
-                proto.addAccepted(
-                    InstallGossipKey.newBuilder()
-                        .setEpoch(epoch)
-                        .setFingerprint(ProtoValues.bytes(fingerprint))));
+        .forEach((epoch, fingerprint) ->
+            proto.addAccepted(
+                InstallGossipKey.newBuilder()
+                    .setEpoch(epoch)
+                    .setFingerprint(ProtoValues.bytes(fingerprint))));
     return proto.build();
   }
 
@@ -295,12 +294,11 @@ public final class StateCodec {
 
   public static List<StoreWrappedCaKey> caKeys(SortedMap<NodeId, Blob> keys) {
     return keys.entrySet().stream()
-        .map(
-            key ->
-                StoreWrappedCaKey.newBuilder()
-                    .setVoter(ProtoValues.node(key.getKey()))
-                    .setWrapped(ProtoValues.bytes(key.getValue()))
-                    .build())
+        .map(key ->
+            StoreWrappedCaKey.newBuilder()
+                .setVoter(ProtoValues.node(key.getKey()))
+                .setWrapped(ProtoValues.bytes(key.getValue()))
+                .build())
         .toList();
   }
 

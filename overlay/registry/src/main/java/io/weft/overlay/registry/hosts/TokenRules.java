@@ -98,11 +98,10 @@ public final class TokenRules {
     if (known == null
         && token.grant().isWorker()
         && data.hosts.values().stream()
-            .anyMatch(
-                h ->
-                    h.name().equals(c.hostName())
-                        && h.state() == HostState.ACTIVE
-                        && !h.grant().isWorker())) {
+            .anyMatch(h ->
+                h.name().equals(c.hostName())
+                    && h.state() == HostState.ACTIVE
+                    && !h.grant().isWorker())) {
       return new Refused(
           RefusalCode.EXISTS,
           "an admin is already named %s; choose another name with --set name=NAME, or take its place with an admin's token and 'weft up --replace'"

@@ -87,13 +87,12 @@ public final class IdentityRules {
                     .formatted(
                         name,
                         found.stream()
-                            .map(
-                                host ->
-                                    host.id().shortForm()
-                                        + " (joined "
-                                        + Instant.ofEpochMilli(host.sinceMillis())
-                                            .truncatedTo(ChronoUnit.SECONDS)
-                                        + ")")
+                            .map(host ->
+                                host.id().shortForm()
+                                    + " (joined "
+                                    + Instant.ofEpochMilli(host.sinceMillis())
+                                        .truncatedTo(ChronoUnit.SECONDS)
+                                    + ")")
                             .collect(Collectors.joining(", "))));
       }
       if (!found.getFirst().grant().scope().allowsNetwork(network.name())) {

@@ -242,10 +242,9 @@ public final class LeaseRules {
       }
       List<Lease> known = data.leases.overlapping(network.id(), block);
       if (known.stream()
-          .anyMatch(
-              l ->
-                  !block.contains(l.block())
-                      || (!l.holder().equals(c.host()) && !hadEnded(data, l, c.fence())))) {
+          .anyMatch(l ->
+              !block.contains(l.block())
+                  || (!l.holder().equals(c.host()) && !hadEnded(data, l, c.fence())))) {
         continue;
       }
       if (known.isEmpty() && data.leases.size() >= RegistryLimits.MAX_LEASES) {

@@ -121,11 +121,10 @@ public final class ReservedRules {
     if (network != null && network.reserves(c.address())) {
       data.leases
           .at(network.id(), c.address())
-          .filter(
-              l ->
-                  l.state() == LeaseState.LEASED
-                      && l.holder().equals(c.host())
-                      && l.fence() == c.fence())
+          .filter(l ->
+              l.state() == LeaseState.LEASED
+                  && l.holder().equals(c.host())
+                  && l.fence() == c.fence())
           .ifPresent(data.leases::release);
     }
     return new Done(new Nothing());

@@ -80,10 +80,8 @@ final class WorkerQuota {
     return Stream.of(LeaseState.values())
         .flatMap(state -> data.leases.heldBy(id, network.id(), state).stream())
         .map(Lease::block)
-        .filter(
-            block ->
-                block.isIpv6() == like.isIpv6()
-                    && network.reserves(block) == network.reserves(like))
+        .filter(block ->
+            block.isIpv6() == like.isIpv6() && network.reserves(block) == network.reserves(like))
         .map(block -> network.leasedWith(block.base()))
         .collect(Collectors.toCollection(TreeSet::new));
   }

@@ -162,9 +162,8 @@ public final class Restoration {
 
   private static List<Service> servicesOf(RegistryData from, boolean labelled) {
     return from.services.values().stream()
-        .filter(
-            s ->
-                labelled == ResourceId.LABELS.equals(from.owners.get(ResourceId.service(s.name()))))
+        .filter(s ->
+            labelled == ResourceId.LABELS.equals(from.owners.get(ResourceId.service(s.name()))))
         .toList();
   }
 
@@ -182,10 +181,8 @@ public final class Restoration {
   private boolean isFree(Service service) {
     String network = Objects.requireNonNull(data.networks.named(service.network())).id();
     return service.addresses().stream()
-            .allMatch(
-                ip ->
-                    data.leases.at(network, ip).isEmpty()
-                        && data.servicesByAddress.get(ip).isEmpty())
+            .allMatch(ip ->
+                data.leases.at(network, ip).isEmpty() && data.servicesByAddress.get(ip).isEmpty())
         && service.balancing().hostPorts().stream()
             .flatMap(port -> data.servicesByHostPort.get(port).stream())
             .noneMatch(other -> other.balancing().sharesHostPort(service.balancing()));

@@ -93,12 +93,11 @@ public final class PolicyRules {
     return Optional.ofNullable(index.byId().get(policy.id()))
         .filter(former -> !former.network().equals(policy.network()))
         .map(StoredPolicy::policy)
-        .map(
-            former ->
-                new Refused(
-                    RefusalCode.CONFLICT,
-                    "network '%s' has a policy '%s'; choose another name, or remove that one first"
-                        .formatted(former.network(), former.name())))
+        .map(former ->
+            new Refused(
+                RefusalCode.CONFLICT,
+                "network '%s' has a policy '%s'; choose another name, or remove that one first"
+                    .formatted(former.network(), former.name())))
         .orElse(null);
   }
 

@@ -40,10 +40,9 @@ public final class RouteRules {
     return networks.stream()
         .filter(other -> other.kind() != NetworkKind.POOL && other.overlaps(subnet))
         .findFirst()
-        .map(
-            other ->
-                "%s overlaps network %s; give a subnet outside Weft's networks"
-                    .formatted(subnet, other.name()));
+        .map(other ->
+            "%s overlaps network %s; give a subnet outside Weft's networks"
+                .formatted(subnet, other.name()));
   }
 
   static CommandResult put(RegistryData data, DeclaredRoute route) {
@@ -86,9 +85,8 @@ public final class RouteRules {
               .formatted(RegistryLimits.MAX_ROUTES, DeclaredRoute.MAX_PER_HOST));
     }
     return siblings.stream()
-        .filter(
-            other ->
-                other.masquerade() != route.masquerade() && other.subnet().overlaps(route.subnet()))
+        .filter(other ->
+            other.masquerade() != route.masquerade() && other.subnet().overlaps(route.subnet()))
         .findFirst()
         .map(other -> "it overlaps " + other.subnet() + ", so both must agree on masquerade");
   }

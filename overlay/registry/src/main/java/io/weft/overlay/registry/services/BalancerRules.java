@@ -178,9 +178,8 @@ final class BalancerRules {
       return unknown(c.service());
     }
     List<BackendSetting> settings = new ArrayList<>(old.settings());
-    settings.removeIf(
-        s ->
-            s.endpointId().equals(c.setting().endpointId()) || c.forget().contains(s.endpointId()));
+    settings.removeIf(s ->
+        s.endpointId().equals(c.setting().endpointId()) || c.forget().contains(s.endpointId()));
     if (c.setting().drained() || c.setting().weight() != 0) {
       settings.add(c.setting());
     }

@@ -104,10 +104,9 @@ public final class ServiceRules {
             data.skipServices(reserved.base(), 1),
             reserved::contains,
             address -> data.skipServices(address.plus(1), 1))
-        .filter(
-            address ->
-                !network.ranges().isAuxiliary(address)
-                    && ReservedRules.checkRequestable(network, address) == null)
+        .filter(address ->
+            !network.ranges().isAuxiliary(address)
+                && ReservedRules.checkRequestable(network, address) == null)
         .filter(address -> data.leases.at(network.id(), address).isEmpty())
         .findFirst()
         .orElse(null);

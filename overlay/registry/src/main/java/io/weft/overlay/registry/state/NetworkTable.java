@@ -103,11 +103,10 @@ public final class NetworkTable {
   /** Undoes {@link #add} and {@link #replace}. */
   void undoChanges() {
     new TreeMap<>(changed)
-        .forEach(
-            (id, former) -> {
-              remove(Objects.requireNonNull(byId.get(id)));
-              former.ifPresent(this::add);
-            });
+        .forEach((id, former) -> {
+          remove(Objects.requireNonNull(byId.get(id)));
+          former.ifPresent(this::add);
+        });
     changed.clear();
   }
 

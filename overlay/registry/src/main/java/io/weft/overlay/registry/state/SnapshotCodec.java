@@ -59,12 +59,11 @@ public final class SnapshotCodec {
     data.networks.all().forEach(n -> snapshot.addNetworks(StateCodec.network(n)));
     data.networks
         .retired()
-        .forEach(
-            r ->
-                snapshot.addRetired(
-                    RetiredNetwork.newBuilder()
-                        .setNetwork(StateCodec.network(r.network()))
-                        .setReusableAtMillis(r.reusableAtMillis())));
+        .forEach(r ->
+            snapshot.addRetired(
+                RetiredNetwork.newBuilder()
+                    .setNetwork(StateCodec.network(r.network()))
+                    .setReusableAtMillis(r.reusableAtMillis())));
     data.leases.all().forEach(l -> snapshot.addLeases(StateCodec.lease(l)));
     data.policies.byId().values().forEach(policy -> snapshot.addPolicies(policy.bytes()));
     snapshot.setPolicyRevision(data.policyRevision);
@@ -83,12 +82,11 @@ public final class SnapshotCodec {
     data.identities.values().forEach(i -> snapshot.addIdentities(IdentityCodec.encode(i)));
     data.workloadRoots.forEach(root -> snapshot.addWorkloadRoots(IdentityCodec.encode(root)));
     data.owners.forEach((id, owner) -> snapshot.addOwners(OwnershipCodec.encode(id, owner)));
-    data.cachedResults.forEach(
-        (key, result) ->
-            snapshot.addRemembered(
-                Remembered.newBuilder()
-                    .setIdempotencyKey(ProtoValues.bytes(key))
-                    .setResult(withResults ? ProtoValues.bytes(result) : ByteString.EMPTY)));
+    data.cachedResults.forEach((key, result) ->
+        snapshot.addRemembered(
+            Remembered.newBuilder()
+                .setIdempotencyKey(ProtoValues.bytes(key))
+                .setResult(withResults ? ProtoValues.bytes(result) : ByteString.EMPTY)));
     if (!data.gossipEpochs.equals(GossipEpochs.FOUNDED)) {
       snapshot.setGossipEpochs(StateCodec.gossipEpochs(data.gossipEpochs));
     }

@@ -350,12 +350,11 @@ class EngineInVirtualTimeTest {
                 .get(through)
                 .engine
                 .submit(command.getBytes(StandardCharsets.UTF_8))
-                .whenComplete(
-                    (answer, error) -> {
-                      if (error == null) {
-                        acknowledged.add(command);
-                      }
-                    });
+                .whenComplete((answer, error) -> {
+                  if (error == null) {
+                    acknowledged.add(command);
+                  }
+                });
         chaos.world.run(400);
       }
     }

@@ -76,11 +76,10 @@ final class Forgeries {
             Frame.newBuilder().setAppendReply(AppendReply.newBuilder().setTerm(higher)),
             Frame.newBuilder());
     return frames
-        .flatMap(
-            frame ->
-                Stream.of(
-                    frame.setVersion(1).setCall(7).build().toByteArray(),
-                    frame.setVersion(9).build().toByteArray()))
+        .flatMap(frame ->
+            Stream.of(
+                frame.setVersion(1).setCall(7).build().toByteArray(),
+                frame.setVersion(9).build().toByteArray()))
         .toList();
   }
 }

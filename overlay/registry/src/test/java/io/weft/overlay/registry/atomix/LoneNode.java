@@ -92,10 +92,9 @@ final class LoneNode {
 
   private static List<RaftMember> members(int... voters) {
     return IntStream.of(voters)
-        .<RaftMember>mapToObj(
-            voter ->
-                new DefaultRaftMember(
-                    Members.id(Node.idOf(voter)), RaftMember.Type.ACTIVE, Instant.ofEpochMilli(1)))
+        .<RaftMember>mapToObj(voter ->
+            new DefaultRaftMember(
+                Members.id(Node.idOf(voter)), RaftMember.Type.ACTIVE, Instant.ofEpochMilli(1)))
         .toList();
   }
 

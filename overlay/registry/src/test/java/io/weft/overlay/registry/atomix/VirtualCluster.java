@@ -262,10 +262,9 @@ final class VirtualCluster {
     for (Node node : among) {
       boolean followed =
           among.stream()
-              .allMatch(
-                  other ->
-                      other.engine.status().term() == node.engine.status().term()
-                          && other.engine.status().leader().filter(node.id::equals).isPresent());
+              .allMatch(other ->
+                  other.engine.status().term() == node.engine.status().term()
+                      && other.engine.status().leader().filter(node.id::equals).isPresent());
       if (node.leads() && followed) {
         return node;
       }
