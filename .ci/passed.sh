@@ -18,9 +18,9 @@ digest_inputs() ( # STAGE
   GIT_INDEX_FILE=$(mktemp -u)
   export GIT_INDEX_FILE
   trap 'rm -f "$GIT_INDEX_FILE"' EXIT
-  git add --all -- . "${excluded[@]/#/:!}" || exit
+  git add --all -- . "${excluded[@]/#/:!}" && tree=$(git write-tree) || exit
   {
-    git write-tree
+    echo "$tree"
     uname -a
     cat /etc/machine-id "$JAVA_HOME/release" "$WEFT_QEMU_KERNEL/vmlinuz" 2>&1 || true
     realpath "$(type -P mvn)"
