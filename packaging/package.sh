@@ -8,6 +8,8 @@
 # Not derived with jdeps, which would add java.desktop for optional code in libraries.
 runtime_modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
 runtime_modules=$runtime_modules,jdk.httpserver,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported
+# jrt-fs.jar only lets the tools of another JDK read this runtime.
+unused_files='**.debuginfo,**/jrt-fs.jar,**/classlist'
 # Half a megabyte of the XML parser's messages, in languages that the launcher never selects.
 unused_resources='regex:/java\.xml/.*_[a-z]{2}(_[A-Z]{2})?\.(class|properties)'
 
@@ -61,7 +63,7 @@ minimum_glibc() {
 link_runtime() { # DIR
   "$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 --add-modules "$runtime_modules" \
     ${jmods:+--module-path "$jmods"} --strip-java-debug-attributes --no-header-files --no-man-pages \
-    --exclude-files '**.debuginfo' --exclude-resources "$unused_resources" --output "$1/linked"
+    --exclude-files "$unused_files" --exclude-resources "$unused_resources" --output "$1/linked"
   cp -RL "$1/linked" "$1/jre" # the plugins do not keep symbolic links
   rm -rf "$1/linked"
   [ "$(od -An -j 18 -N 1 -t u1 "$1/jre/bin/java")" -eq "$elf_machine" ] ||
@@ -198,7 +200,7 @@ package_command() {
 
   echo "weft: packaging (log: target/packaging$cross/log)..." >&2
   [ -z "$cross" ] || prepare_cross_build
-  cached runtime "$(digest "$jdk/release" ${jmods:+"$jmods"}) $runtime_modules $unused_resources" link_runtime
+  cached runtime "$(digest "$jdk/release" ${jmods:+"$jmods"}) $runtime_modules $unused_files $unused_resources" link_runtime
   cached dependencies "$(digest "$home/pom.xml" "$home"/*/pom.xml "$home"/*/*/pom.xml)" list_dependencies
   cached generator "$(digest "$jdk/release" "$home"/packaging/*.java)" compile_generator
   plugin_file=$plugin_missing
