@@ -32,7 +32,7 @@ final class LauncherBuild {
   private static String launcherSettings() {
     ProcessBuilder launcher = Programs.command("../weft", "lab").redirectErrorStream(true);
     launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    launcher.environment().put("WEFT_JAVA_FLAGS", "-XshowSettings:properties -version");
+    launcher.environment().put("WEFT_JAVA_FLAGS", "-XshowSettings:properties --dry-run");
     try {
       Process process = launcher.start();
       String output = process.inputReader().readAllAsString();
