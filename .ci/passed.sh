@@ -23,7 +23,7 @@ digest_inputs() ( # STAGE
     echo "$tree"
     uname -a
     cat /etc/machine-id "$JAVA_HOME/release" "$WEFT_QEMU_KERNEL/vmlinuz" 2>&1 || true
-    realpath "$(type -P mvn)"
+    type -P mvn | xargs -r realpath || true
     dpkg-query --show
   } | sha256sum
 )

@@ -6,10 +6,12 @@ import io.weft.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 
-/** A checkout with the real scripts of {@code ./weft test}, and a script in Maven's place. */
+/** A built checkout with the real scripts of {@code ./weft test}, and a script in Maven's place. */
 final class ScriptedCheckout {
   private final Path root;
 
@@ -30,6 +32,8 @@ final class ScriptedCheckout {
     writeExecutable("jdk/bin/java", "#!/bin/sh\n");
     writeExecutable("jdk/bin/javac", "#!/bin/sh\n");
     write("jdk/release", "JAVA_VERSION=\"25.0.1\"\n");
+    Files.setLastModifiedTime(
+        write("target/dist/built", ""), FileTime.from(Instant.now().plusSeconds(3_600)));
   }
 
   ScriptedCheckout withMaven(String script) throws IOException {

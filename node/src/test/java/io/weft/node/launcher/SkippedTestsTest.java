@@ -10,6 +10,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -104,6 +106,31 @@ final class SkippedTestsTest {
     weftTest(
         1, "sleep 0.1; echo '<testsuite name=\"A\" errors=\"1\">' >" + reports + "/TEST-A.xml");
     assertThat(weftTest(2, "", "-Dtest=Mistyped")).contains("no test matches");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--verbose                       | true",
+        "-pl lab -am                     | true",
+        "-Dtest=UnitTest,Cluster*#starts | true",
+        "-Dtest=a.ClusterTest            | true",
+        "-pl gossip -am                  | false",
+        "-Dtest=UnitTest                 | false",
+        "-DskipTests                     | false"
+      })
+  void onlyTestsThatRunTheLaunchersBuildWaitForIt(String arguments, boolean builds)
+      throws Exception {
+    ScriptedCheckout checkout =
+        new ScriptedCheckout(folder).withMaven("echo '[ERROR] A.java: no symbol'; exit 1");
+    checkout.write("lab/src/test/java/a/ClusterTest.java", "");
+    checkout.write("chaos/src/test/java/a/ChaosTest.java", "");
+    Files.delete(folder.resolve("target/dist/built"));
+
+    String output = checkout.weftTest(builds ? 5 : 1, arguments.split(" ", -1));
+
+    assertThat(output).contains(builds ? "weft: build failed" : "weft: the run FAILED", "no symbol");
   }
 
   /** Runs the launcher with a script in Maven's place. */

@@ -120,7 +120,7 @@ final class ManifestGenerator {
     }
     for (var definition : definitions.properties()) {
       for (var key : definition.getValue().path("properties").properties()) {
-        if (key.getValue().path("type").asString().equals("boolean")) {
+        if (key.getValue().path("type").asString("").equals("boolean")) {
           samples.putIfAbsent(
               definition.getKey() + "." + key.getKey(),
               List.of(String.valueOf(!key.getValue().path("default").asBoolean())));
