@@ -128,7 +128,7 @@ needs_launcher_build() { # MAVEN_ARGUMENT...
     case $arg in
       -Dtest=*)
         printf '%s\n' "${arg#*=}" | tr , '\n' | sed 's/[#$].*//; s/\.java$//; s|.*[./]||' |
-          xargs -I {} find "$home/lab/src/test" "$home/chaos/src/test" -name {}.java | grep -q .
+          xargs -I {} find "$home/lab/src/test" "$home/chaos/src/test" -name {}.java | grep . >/dev/null
         return
         ;;
     esac

@@ -118,7 +118,8 @@ final class HostCleanup {
             host -> host.sh(inEngine).isEmpty() && host.client().networks().networks().isEmpty());
   }
 
-  private static void detachAll(ApiClient client) {
+  /** Removes the endpoints of one host that no container owns. */
+  static void detachAll(ApiClient client) {
     for (EndpointView endpoint : client.endpoints().endpoints()) {
       switch (endpoint.runtime()) {
         case "host" -> client.unexpose(endpoint.network());

@@ -1,7 +1,6 @@
 package io.weft.lab.acceptance;
 
 import io.weft.node.api.ApiClient;
-import io.weft.node.api.view.EndpointView;
 import java.io.IOException;
 
 /**
@@ -26,11 +25,7 @@ final class SharedLab extends SharedCluster<AcceptanceLab> {
     admin.services().services().forEach(service -> admin.removeService(service.name()));
     admin.policies().policies().forEach(policy -> admin.removePolicy(policy.name()));
     for (int host = 1; host <= HOSTS; host++) {
-      for (EndpointView endpoint : lab.client(host).endpoints().endpoints()) {
-        if (endpoint.host().equals("host" + host)) {
-          lab.client(host).detach(endpoint.id());
-        }
-      }
+      HostCleanup.detachAll(lab.client(host));
     }
     AcceptanceLab.until(
         "the networks are removed",
