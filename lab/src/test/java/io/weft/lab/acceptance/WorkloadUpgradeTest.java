@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Upgrades a cluster of the last release host by host. Containers on hosts 1 and 2 talk through a
@@ -116,7 +117,10 @@ final class WorkloadUpgradeTest {
         "feature level " + FeatureLevel.SUPPORTED,
         "upgrade Weft");
     relay.sh("weft network create late");
-    eventually(() -> assertThat(relay.sh("weft events")).contains("host-revoked"));
+    assertThat(relay.client().get("/v1/registry/changes", JsonNode.class).findValues("host"))
+        .filteredOn(host -> host.path("name").asString("").equals("h4"))
+        .extracting(host -> host.path("state").asString())
+        .containsExactly("revoked");
     start(straggler, released);
     assertThat(straggler.sh(released + " networks -q --local")).isEqualTo("blue\nmixed");
     straggler.stopAgent();
