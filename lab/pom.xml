@@ -37,4 +37,52 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The users of each shared cluster run together, in JVMs of their own. Kept idle through the
+           other classes, the clusters would cost more CPU time than sharing them saves. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>!shared-lab,${excludedGroups}</excludedGroups>
+              <!-- One lab suffices: the simulator's tests use the other CPU meanwhile. -->
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shared-hosts</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <excludedGroups>!shared-hosts,${excludedGroups}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>shared-docker-pair</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <excludedGroups>!shared-docker-pair,${excludedGroups}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>unshared</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <excludedGroups>shared-lab,shared-hosts,shared-docker-pair,${excludedGroups}</excludedGroups>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

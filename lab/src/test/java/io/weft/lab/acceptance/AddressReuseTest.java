@@ -16,12 +16,11 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Addresses change owner on real agents, while a client's neighbour cache never expires. */
 @Tag("netns")
 @Tag("ci")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 class AddressReuseTest {
   @Test
   void theLastFreeAddressIsReachableOnEachHostInTurn(AcceptanceLab lab) throws Exception {

@@ -13,11 +13,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Limited containers exchange traffic with a namespace on host 2, and with the router outside. */
 @Tag("ci")
-@ExtendWith(SharedHosts.class)
+@SharedHosts.Use
 final class BandwidthTest {
   private static final String LABELS =
       " --label weft.ingress-bandwidth=8M --label weft.egress-bandwidth=4M ";

@@ -17,14 +17,13 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the plugin executable as a runtime would, alone and chained with the reference plugins. */
 @Tag("ci")
-@ExtendWith(SharedHosts.class)
+@SharedHosts.Use
 @SuppressWarnings("NullAway.Init")
 final class CniTest {
   private static final ObjectMapper JSON = new ObjectMapper();

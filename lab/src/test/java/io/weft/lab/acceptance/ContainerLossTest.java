@@ -15,14 +15,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** The loss is injected inside this test's own endpoint, so the shared cluster is unaffected. */
 @Tag("netns")
 @Tag("ci")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class ContainerLossTest {
   private static final String SENT = "weft_container_tcp_sent_segments_total";
   private static final String RETRANSMITTED = "weft_container_tcp_retransmitted_segments_total";

@@ -26,13 +26,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * What a default deny closes besides packets, and the commands that prove it, on a Compose stack.
  */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DefaultDenyTest {

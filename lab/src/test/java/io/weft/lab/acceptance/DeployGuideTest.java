@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs docs/guides/deploy.md with real Compose, nginx and Traefik. */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 @Timeout(1_800)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DeployGuideTest {

@@ -12,13 +12,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Manages custom DNS records on a real cluster. */
 @Tag("ci")
 @Tag("netns")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class DnsCommandTest {
   @Test
   void concurrentAddsAreKeptWatchedAndBackedUp(AcceptanceLab lab) throws Exception {

@@ -15,11 +15,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Containers keep their addresses, on a real engine. */
 @Tag("ci")
-@ExtendWith(SharedHosts.class)
+@SharedHosts.Use
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerAddressesTest {
   private static final String FLAGS = "--network stable -l stable";

@@ -22,11 +22,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The network settings of a Compose file take effect or are refused, on two real engines. */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerComposeTest {
   private static final String UP = "docker compose -f /run/compose.yaml up -d";

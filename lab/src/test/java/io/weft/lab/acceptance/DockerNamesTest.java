@@ -17,11 +17,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What names mean in containers, on two real engines and the default network's name. */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerNamesTest {
   private static final String DB_OF = " --network-alias db -l com.docker.compose.project=";

@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A rejecting policy with a pasted list, on real containers. */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 class DockerRejectTest {
   @Test
   void containersOfBothModesAreRefused(DockerHosts hosts) throws Exception {

@@ -8,11 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The ways to an allowed name's address other than an ordinary lookup at 127.0.0.11. */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 class DomainAddressesTest {
   private static final String RUN = "docker run --network jobs --label app=ci ";
   private static final String ADDED =

@@ -11,11 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Domain rules from the lookup to the HTTPS response, with a real agent. */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 class DomainEgressTest {
   private static final String CURL = "ip netns exec job curl -sS ";
   private static final int CURL_TIMEOUT = 28;

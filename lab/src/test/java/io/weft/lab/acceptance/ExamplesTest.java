@@ -8,11 +8,10 @@ import io.weft.testing.Prerequisite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the Compose files under examples/ as their README describes. */
 @Tag("slow")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 final class ExamplesTest {
   private static final Path EXAMPLES = Path.of("../examples").toAbsolutePath();
 

@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** Declares identities and connection limits on a real cluster. */
 @Tag("ci")
 @Tag("netns")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class IdentityCommandTest {
   @Test
   void anIdentityIsCountedExplainedExportedAndAudited(AcceptanceLab lab) throws Exception {

@@ -14,11 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Docker and a namespace on host 1, podman 4 on host 2 and podman 5 on host 3, in one network. */
 @Tag("ci")
-@ExtendWith(SharedHosts.class)
+@SharedHosts.Use
 final class PodmanTest {
   private static final Prerequisite DOCKER = new Prerequisite("docker");
   static final String RUN =

@@ -30,14 +30,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Policy, flows and floating addresses on real agents. */
 @Tag("netns")
 @Tag("ci")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class PolicyClusterTest {
   private static final String SHOP =
       """

@@ -30,14 +30,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Generates containers and policies from a seed, sends real packets along every kind of path, and
  * compares them with both {@code explain} commands and the reach report.
  */
 @Tag("ci")
-@ExtendWith(SharedDockerPair.class)
+@SharedDockerPair.Use
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PolicyDifferentialTest {
   private static final List<String> APPS = List.of("web", "db", "job");

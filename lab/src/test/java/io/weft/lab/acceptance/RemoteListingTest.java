@@ -10,12 +10,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("netns")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class RemoteListingTest {
   private static AcceptanceLab lab;
 

@@ -16,11 +16,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A service moves from host to host and keeps its address (design/registry.md). */
 @Tag("netns")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class ReservedAddressTest {
   private static final String WEB = "10.32.255.10";
 

@@ -20,11 +20,10 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Advertised subnets and exported blocks. Hosts 1 and 2 share a LAN with the machine "printer". */
 @Tag("ci")
-@ExtendWith(SharedHosts.class)
+@SharedHosts.Use
 @SuppressWarnings("NullAway.Init")
 final class RoutesTest {
   private static final String PRINTER = "198.51.100.9";

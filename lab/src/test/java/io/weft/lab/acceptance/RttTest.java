@@ -6,14 +6,13 @@ import io.weft.lab.acceptance.WeftProcess.Outcome;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** Round trips by the command line, among running agents. */
 @Tag("netns")
 @Tag("ci")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class RttTest {
   private static final int HOSTS = SharedLab.HOSTS;
   private static AcceptanceLab lab;

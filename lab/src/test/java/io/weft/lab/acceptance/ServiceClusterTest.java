@@ -41,12 +41,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Load-balanced services on real agents. */
 @Tag("netns")
 @Tag("ci")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ServiceClusterTest {
   private AcceptanceLab lab;

@@ -5,14 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.weft.lab.acceptance.DockerHosts.Host;
 import io.weft.node.api.view.NetworkCreation;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import org.assertj.core.api.AbstractStringAssert;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Resolves {@link DockerHosts} parameters to a shared cluster of three hosts, with Docker on the
  * first. Its users undo whatever {@link HostCleanup} does not.
  */
 final class SharedHosts extends SharedCluster<DockerHosts> {
+  /** Marks a test class that uses this cluster. The POM groups such classes by the tag. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Tag("shared-hosts")
+  @ExtendWith(SharedHosts.class)
+  @interface Use {}
+
   static final String WEB_ROOT =
       """
       mkdir -p /run/www/cgi-bin; cd /run/www/cgi-bin

@@ -2,12 +2,22 @@ package io.weft.lab.acceptance;
 
 import io.weft.node.api.ApiClient;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Resolves {@link AcceptanceLab} parameters to a shared lab of three hosts. Its users undo the
  * faults that they inject.
  */
 final class SharedLab extends SharedCluster<AcceptanceLab> {
+  /** Marks a test class that uses this cluster. The POM groups such classes by the tag. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Tag("shared-lab")
+  @ExtendWith(SharedLab.class)
+  @interface Use {}
+
   static final int HOSTS = 3;
 
   SharedLab() {

@@ -9,12 +9,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** One namespace with two endpoints of the same network. */
 @Tag("netns")
 @Tag("ci")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class SharedNamespaceTest {
   private static final String NETWORK = "twice";
 

@@ -17,11 +17,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What an eavesdropper and a forger between the hosts can do: nothing (INV-SEC-1, INV-SEC-2). */
 @Tag("netns")
-@ExtendWith(SharedLab.class)
+@SharedLab.Use
 final class WireTest {
   private static final int GOSSIP_PORT = 7940;
   private static final int ESP_PORT = 7942;

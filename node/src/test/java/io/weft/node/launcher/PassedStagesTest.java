@@ -19,7 +19,8 @@ final class PassedStagesTest {
   @BeforeEach
   void createCheckout() throws Exception {
     Programs.require("git", "dpkg-query");
-    bash(0, "git init -q; mkdir -p a/src/main a/src/test; touch a/src/{main,test}/A.java README.md");
+    bash(
+        0, "git init -q; mkdir -p a/src/main a/src/test; touch a/src/{main,test}/A.java README.md");
   }
 
   @Test

@@ -130,7 +130,8 @@ final class SkippedTestsTest {
 
     String output = checkout.weftTest(builds ? 5 : 1, arguments.split(" ", -1));
 
-    assertThat(output).contains(builds ? "weft: build failed" : "weft: the run FAILED", "no symbol");
+    assertThat(output)
+        .contains(builds ? "weft: build failed" : "weft: the run FAILED", "no symbol");
   }
 
   /** Runs the launcher with a script in Maven's place. */
