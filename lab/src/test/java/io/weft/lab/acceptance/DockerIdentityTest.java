@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs the identity guide on an admin and a worker, with real PostgreSQL, HAProxy and Traefik. */
-@Tag("ci")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DockerIdentityTest {
@@ -116,7 +116,6 @@ final class DockerIdentityTest {
 
   /** Runs early, so that the certificates from before the restart expire during other tests. */
   @Test
-  @Tag("slow")
   @Order(2)
   void aRestartedAgentServesItsContainersAgain() {
     worker.sh("weft restart");
@@ -154,7 +153,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   void aNewContainerAtAReusedAddressGetsNothing() {
     start(worker, "job", "proxy");
     String address = address(worker, "job");
@@ -166,7 +164,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   void exportExplainAndTheAuditLogShowIdentities() {
     assertThat(admin.sh("weft export")).contains("identities:", "name: orders", "hosts: [h2]");
     assertThat(admin.sh("weft explain orders db tcp/5432"))
@@ -176,7 +173,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   @Order(Integer.MAX_VALUE - 3)
   void aNewCaBringsANewRootThatBothHostsServe() {
     String roots = "grep -c BEGIN " + FILES + "%s/svid_bundle.pem";
@@ -187,7 +183,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   @Order(Integer.MAX_VALUE - 2)
   void everyProgramWorksThroughRenewals() throws InterruptedException {
     Thread.sleep(Duration.between(Instant.now(), earlierCertificatesExpire));
@@ -197,7 +192,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   @Order(Integer.MAX_VALUE - 1)
   void aPartitionAndRestartsKeepTheCertificates() {
     admin.sh("weft export | grep -v lifetime: >/run/day.yaml; weft apply -f /run/day.yaml");
@@ -220,7 +214,6 @@ final class DockerIdentityTest {
   }
 
   @Test
-  @Tag("slow")
   @Order(Integer.MAX_VALUE)
   void aHostThatLeavesDeletesItsKeys() {
     String keys = "grep -rls 'PRIVATE KEY' " + FILES + " | wc -l";

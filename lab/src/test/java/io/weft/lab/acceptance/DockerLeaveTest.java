@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leaving and uninstalling, before and after a Compose stack stops. */
-@Tag("ci")
+@Tag("slow")
 class DockerLeaveTest {
   private static final String COMPOSE = "docker compose -p shop -f /run/shop.yaml ";
   private static final String STACK =
@@ -85,7 +85,6 @@ class DockerLeaveTest {
   }
 
   @ParameterizedTest
-  @Tag("slow")
   @ValueSource(
       strings = {
         "compose down -t 0; weft leave; weft down",
@@ -101,7 +100,6 @@ class DockerLeaveTest {
   }
 
   @Test
-  @Tag("slow")
   void aHostLeavesWhileDockerIsStopped() throws Exception {
     host.stopDocker();
     host.sh("weft leave --purge");
@@ -112,7 +110,6 @@ class DockerLeaveTest {
   }
 
   @Test
-  @Tag("slow")
   void uninstallingOpensNoIsolatedContainer() throws Exception {
     String fetch = "curl -sf -m 1 http://192.0.2.2:5432/hostname";
     until("the port is open", () -> hosts.router().succeeds(fetch));

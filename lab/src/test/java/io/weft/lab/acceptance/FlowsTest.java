@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observes a three-tier stack on two hosts, and audits and enforces the suggested policy. */
-@Tag("ci")
+@Tag("slow")
 final class FlowsTest {
   private static final String ROUTER = "192.0.2.254";
   private static final String DB = "10.83.255.3";

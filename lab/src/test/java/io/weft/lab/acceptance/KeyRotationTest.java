@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** The gossip key of running agents is rotated, and nobody notices (INV-SEC-3). */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("ci")
+@Tag("slow")
 final class KeyRotationTest {
   private static final int HOSTS = 3;
   private static final int VOTERS = 3;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scoped workers on real agents. */
-@Tag("ci")
+@Tag("slow")
 class ScopedWorkerTest {
   private static final String LAN = "192.168.77.0/24";
   private static final String AUDIT_LOG = "/var/lib/weft/audit.log";
@@ -53,7 +53,6 @@ class ScopedWorkerTest {
   }
 
   @Test
-  @Tag("slow")
   void workersComeUpRunPodmanAndGainNothingThroughARelay() throws Exception {
     String podmanRoot = PodmanTest.podman5Root();
     try (DockerHosts hosts = DockerHosts.create("scoped", 3)) {

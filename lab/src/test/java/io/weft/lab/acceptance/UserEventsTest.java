@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Users' events and queries by the command line, among running agents. */
 @Tag("netns")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("ci")
+@Tag("slow")
 final class UserEventsTest {
   private static final int HOSTS = 3;
   private static AcceptanceLab lab;
